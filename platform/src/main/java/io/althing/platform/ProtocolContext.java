@@ -41,12 +41,8 @@ import io.althing.platform.usage.RefusalAudit;
 import io.althing.platform.usage.UserMeters;
 import io.althing.platform.waiting.CallbackExecutor;
 import io.althing.platform.waiting.WaitingCalls;
-import io.althing.platform.waiting.WatchSubscription;
-import io.althing.store.data.KeyRange;
 import io.althing.store.memory.HeapShare;
 import io.althing.store.memory.MemoryPool;
-import io.althing.store.watch.StoreWatcher.PollResult;
-import io.althing.store.watch.WatchHub;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import java.time.InstantSource;
@@ -63,7 +59,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Function;
 
 /// The services that a member provides to all of its features and protocols. The most important
@@ -238,16 +233,6 @@ public final class ProtocolContext implements AutoCloseable {
 
     public ProtocolOptions options() {
         return options;
-    }
-
-    /// Watches a range of keys, and passes the changes to `each` until the returned subscription is
-    /// closed. The callback must not block.
-    ///
-    /// @param hub the watch hub of the ordinary keys or of a state machine module; get it from
-    ///     [Member#store]
-    /// @param from the first revision to report
-    public WatchSubscription watch(WatchHub hub, KeyRange range, long from, Consumer<PollResult> each) {
-        return new WatchSubscription(hub, waitingCalls.callbackExecutor(), range, from, true, each);
     }
 
     /// Returns the one instance of `type` that all features and protocols of this member share,

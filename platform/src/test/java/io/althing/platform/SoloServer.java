@@ -14,6 +14,7 @@ import io.althing.platform.feature.Features;
 import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.platform.settings.ProtocolSettings;
+import io.althing.platform.usage.ClientMeter;
 import io.althing.store.index.StoreOptions;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
@@ -196,7 +197,8 @@ public class SoloServer implements AutoCloseable {
 
                 @Override
                 public ClientConnection client() {
-                    return new ClientConnection(clientAddress, certificateUser);
+                    return new ClientConnection(
+                            clientAddress, new CertificateUser(certificateUser, 0), ClientMeter.NONE);
                 }
 
                 @Override

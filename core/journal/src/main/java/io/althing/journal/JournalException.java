@@ -7,10 +7,6 @@ public final class JournalException extends Exception {
 
     private final boolean isDamage;
 
-    public JournalException(String message) {
-        this(message, false);
-    }
-
     JournalException(String message, boolean isDamage) {
         super(message);
         this.isDamage = isDamage;

@@ -175,8 +175,10 @@ public final class JournalRecovery implements AutoCloseable {
                     : found.memberId() != identity.memberId()
                             ? "member " + Long.toHexString(found.memberId())
                             : "directory " + found.directory();
-            throw new JournalException("journal segment " + path + " belongs to another " + which
-                    + ": files of different members are mixed; restore this member's own files");
+            throw new JournalException(
+                    "journal segment " + path + " belongs to another " + which
+                            + ": files of different members are mixed; restore this member's own files",
+                    false);
         }
     }
 

@@ -49,7 +49,8 @@ record SegmentHeader(JournalIdentity identity, long segment, long previousEnd, i
         if (version != VERSION) {
             throw new JournalException(
                     "journal segment " + file + " was written by another build of Althing, in format " + version
-                            + ", and this build reads format " + VERSION + " only: start that build on it");
+                            + ", and this build reads format " + VERSION + " only: start that build on it",
+                    false);
         }
         in.getInt();
         JournalIdentity identity =

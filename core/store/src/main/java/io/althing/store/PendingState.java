@@ -295,6 +295,10 @@ final class PendingState {
         return source;
     }
 
+    long publishedRevision() {
+        return clients.publishedRevision();
+    }
+
     /// Returns the accounts that track how many bytes each user stores.
     PendingAccounts accounts() {
         return accounts;

@@ -168,15 +168,9 @@ public final class StoreSnapshot implements AutoCloseable {
                 .anyMatch(state -> state.number() == module && state.keys().size() > 0);
     }
 
-    /// Passes every version of the keys of clients to the visitor, in the order in which they were
-    /// written. Can be called only once. Needs as much memory as the changes of the largest
-    /// revision.
-    public void versions(Visitor visitor) throws IOException {
-        versions(KeyspaceId.CLIENTS, visitor);
-    }
-
     /// Passes every version in the given keyspace to the visitor, in the order in which they were
-    /// written. Can be called only once for each keyspace.
+    /// written. Can be called only once for each keyspace. Needs as much memory as the changes of
+    /// the largest revision.
     public void versions(int keyspace, Visitor visitor) throws IOException {
         chargedVersions(keyspace, (pair, isDelete, _) -> visitor.visit(pair, isDelete));
     }

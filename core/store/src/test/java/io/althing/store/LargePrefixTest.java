@@ -15,6 +15,7 @@ import io.althing.store.command.RangeQuery;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.encoding.DeferredRows;
+import io.althing.store.encoding.KeyspaceId;
 import io.althing.store.engine.Column;
 import io.althing.store.index.StoreOptions;
 import io.althing.store.module.StateMachineModules;
@@ -104,7 +105,8 @@ class LargePrefixTest {
 
             var seen = new ArrayList<String>();
             try (StoreSnapshot snapshot = fixture.store.snapshot()) {
-                snapshot.versions((pair, isDelete) -> seen.add((isDelete ? "delete " : "put ") + pair.key()));
+                snapshot.versions(
+                        KeyspaceId.CLIENTS, (pair, isDelete) -> seen.add((isDelete ? "delete " : "put ") + pair.key()));
             }
             versions.add(seen);
         }

@@ -17,6 +17,7 @@ import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
 import io.althing.store.data.KeyspaceUsage;
+import io.althing.store.encoding.KeyspaceId;
 import io.althing.store.encoding.MetaRows;
 import io.althing.store.engine.Column;
 import io.althing.store.engine.Engine;
@@ -382,7 +383,7 @@ class ModuleKeyspaceTest {
         var importer = new StoreImporter(engine);
         try (var snapshot = store.snapshot()) {
             assertThat(snapshot.modules()).containsExactly(7, 9, 11);
-            snapshot.versions(importer::version);
+            snapshot.versions(KeyspaceId.CLIENTS, importer::version);
             snapshot.versions(FIRST.number(), (pair, isDelete) -> importer.version(FIRST.number(), pair, isDelete));
             importer.finish(1, index, store.revision(), -1, new byte[0]);
         }

@@ -37,7 +37,7 @@ class StoreImporterTest {
         StoreImporter target = new StoreImporter(engine, StoreOptions.TINY);
         AppliedPosition applied;
         try (StoreSnapshot storeSnapshot = original.snapshot()) {
-            storeSnapshot.versions(target::version);
+            storeSnapshot.versions(KeyspaceId.CLIENTS, target::version);
             storeSnapshot.leases().forEach(lease -> target.lease(lease, storeSnapshot.isOfModule(lease), 100));
             target.auth(storeSnapshot.auth());
             applied = target.finish(
@@ -140,7 +140,7 @@ class StoreImporterTest {
             storeFixture.apply(new Command.Compact(51));
             storeFixture.sweep();
             var seen = new ArrayList<String>();
-            storeSnapshot.versions((pair, isDelete) -> seen.add(pair.key() + "=" + pair.value()));
+            storeSnapshot.versions(KeyspaceId.CLIENTS, (pair, isDelete) -> seen.add(pair.key() + "=" + pair.value()));
             assertThat(seen).hasSize(50).contains("a=0", "a=49").doesNotContain("b=later");
         }
     }

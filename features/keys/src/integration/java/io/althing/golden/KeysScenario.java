@@ -72,7 +72,7 @@ record KeysScenario(Recording log) {
         write(new KeysOperation.CommitOrdinary(
                 holder, "ann", log.member.store().revision(), reads, List.of(A), List.of(B), 17));
         log.writeRefused(KeysModule.MACHINE.command(
-                new KeysOperation.CommitOrdinary(id(5), "ann", 0, reads, List.of(A), List.of())));
+                new KeysOperation.CommitOrdinary(id(5), "ann", 0, reads, List.of(A), List.of(), 0)));
         write(new KeysOperation.RollBack(id(6), "ann"));
         write(new KeysOperation.CountConflicts(List.of(new KeysOperation.Conflicts(new KeyName(false, A), 2))));
     }

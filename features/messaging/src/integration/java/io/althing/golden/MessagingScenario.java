@@ -150,7 +150,7 @@ record MessagingScenario(Recording log) {
         write(new GiveUp(TOPIC, GROUP, handles.subList(3, 4), REPORTS));
         take(deadLetters, "audit", lease);
         take(deadLetters, "audit", lease);
-        write(new GiveUp(TOPIC, GROUP, handles.subList(4, 5)));
+        write(new GiveUp(TOPIC, GROUP, handles.subList(4, 5), List.of()));
         write(new Extend(TOPIC, GROUP, handles.get(5), LONG_MILLIS));
         write(new ReplayDeadLetters(TOPIC, GROUP, 0, 1));
         take(TOPIC, GROUP, lease);

@@ -93,7 +93,7 @@ public final class ClientAuthentication {
         meter.admit(caller);
         Failure failure = access.check(member.store().auth(), caller);
         if (failure == Failure.UNAUTHENTICATED) {
-            throw new RequestException(ErrorKind.UNAUTHENTICATED, "authentication is on: log in, or " + howToAdmit());
+            throw ErrorKind.UNAUTHENTICATED.because("authentication is on: log in, or " + howToAdmit());
         }
         RequestErrors.throwIfFailed(failure);
         return caller;

@@ -4,7 +4,7 @@ import io.althing.node.ClusterHealth;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.node.environment.Cancellable;
-import io.althing.platform.error.RequestErrors;
+import io.althing.platform.error.Outcomes;
 import io.althing.platform.grpc.ModuleRequests;
 import io.althing.platform.read.ChangeFeed;
 import io.althing.platform.read.OwnState;
@@ -149,14 +149,7 @@ public final class ControllerContext implements Executor {
     /// example: `call(reply -> member().keepAlive(id, reply))`. The future fails if the cluster is
     /// unavailable.
     public <T> CompletableFuture<T> call(Consumer<Consumer<Outcome<T>>> request) {
-        var result = new CompletableFuture<T>();
-        request.accept(outcome -> execute(() -> {
-            switch (outcome) {
-                case Outcome.Answered<T>(var value) -> result.complete(value);
-                case Outcome.Unavailable<T> unavailable -> result.completeExceptionally(RequestErrors.of(unavailable));
-            }
-        }));
-        return result;
+        return Outcomes.of(done -> request.accept(outcome -> execute(() -> done.accept(outcome))));
     }
 
     /// Returns which members are alive, as the leader sees it. The future fails if no leader

@@ -27,17 +27,6 @@ public record ControllerEnvironment(
         Function<Class<?>, Object> provided,
         BiConsumer<String, Throwable> onDefect,
         @Nullable CrashGuard crashGuard) {
-    /// Creates an environment without a [CrashGuard], as the simulator needs it.
-    public ControllerEnvironment(
-            Member member,
-            SerialScheduler scheduler,
-            MonotonicClock clock,
-            RandomGenerator random,
-            Executor blocking,
-            Function<Class<?>, Object> provided,
-            BiConsumer<String, Throwable> onDefect) {
-        this(member, scheduler, clock, random, blocking, provided, onDefect, null);
-    }
 
     /// Returns whether the controllers run in a [io.althing.platform.scope.WorkScope]. Without a
     /// crash guard they do not, because the simulator must not depend on measurements.

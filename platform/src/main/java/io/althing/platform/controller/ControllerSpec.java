@@ -80,7 +80,8 @@ public record ControllerSpec(String name, Placement placement, Function<Controll
     }
 
     /// Works like [#whenDue(String, TypedStateMachine, List, ToLongFunction, Object)], but notices
-    /// a change of the range up to `delayMillis` late.
+    /// a change of the range up to `delayMillis` late. Use it if most writes change the timers, so
+    /// that they do not wake the controller each time.
     public static <O> ControllerSpec soonAfterDue(
             String name,
             TypedStateMachine<O> stateMachine,

@@ -11,10 +11,6 @@ import io.althing.platform.usage.ClientMeter;
 ///     the caller of a request is known, call [ClientMeter#admit]; `ClientAuthentication.require`
 ///     does that for you
 public record ClientConnection(String address, CertificateUser certificateUser, ClientMeter meter) {
-    /// Creates a client to which no limits apply.
-    public ClientConnection(String address, String certificateUser) {
-        this(address, new CertificateUser(certificateUser, 0), ClientMeter.NONE);
-    }
 
     /// Returns a copy with a separate meter for one request on this connection.
     public ClientConnection request() {

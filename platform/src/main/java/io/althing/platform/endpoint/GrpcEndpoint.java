@@ -24,13 +24,6 @@ public record GrpcEndpoint(
         List<ServerServiceDefinition> services,
         ServerTransportFilter connections,
         boolean detectsTls) {
-    /// Creates an endpoint that uses TLS only on `tls://` ports.
-    public GrpcEndpoint(
-            ProtocolSetting<List<ListenUrl>> listen,
-            List<ServerServiceDefinition> services,
-            ServerTransportFilter connections) {
-        this(listen, services, connections, false);
-    }
 
     public GrpcEndpoint {
         services = List.copyOf(services);

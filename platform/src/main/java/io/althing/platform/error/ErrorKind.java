@@ -30,4 +30,9 @@ public enum ErrorKind {
     public int httpStatus() {
         return httpStatus;
     }
+
+    /// Creates an error of this kind. The message says what is wrong, and what to do next.
+    public RequestException because(String message) {
+        return new RequestException(this, message);
+    }
 }

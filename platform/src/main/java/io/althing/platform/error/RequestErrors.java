@@ -110,7 +110,7 @@ public final class RequestErrors {
             case RequestException known -> known;
             case RefusalException refused -> of(refused.refusal());
             case IllegalArgumentException invalid ->
-                new RequestException(ErrorKind.INVALID_ARGUMENT, "althing: " + invalid.getMessage());
+                ErrorKind.INVALID_ARGUMENT.because("althing: " + invalid.getMessage());
             case WorkBudget.Exceeded exceeded -> of(Failure.of(exceeded.excess()));
             case MemoryBudget.Refused refused -> of(refused.failure());
             case CancellationException _ -> of(Failure.CANCELLED);
@@ -148,17 +148,16 @@ public final class RequestErrors {
     }
 
     public static RequestException leaseTtlTooLarge() {
-        return new RequestException(ErrorKind.OUT_OF_RANGE, "etcdserver: too large lease TTL");
+        return ErrorKind.OUT_OF_RANGE.because("etcdserver: too large lease TTL");
     }
 
     public static RequestException tooManyLeases() {
-        return new RequestException(
-                ErrorKind.RESOURCE_EXHAUSTED,
+        return ErrorKind.RESOURCE_EXHAUSTED.because(
                 "althing: too many leases; revoke some, grant fewer to more keys, or give the members more memory");
     }
 
     public static RequestException noLeader() {
-        return new RequestException(ErrorKind.UNAVAILABLE, "etcdserver: no leader");
+        return ErrorKind.UNAVAILABLE.because("etcdserver: no leader");
     }
 
     /// Returns whether a request was refused because a quota, a user's limit or the disks are full.
@@ -171,15 +170,12 @@ public final class RequestErrors {
     public static RequestException of(Failure failure) {
         return switch (failure) {
             case KEY_NOT_FOUND -> keyNotFound();
-            case LEASE_NOT_FOUND -> new RequestException(ErrorKind.NOT_FOUND, "etcdserver: requested lease not found");
-            case LEASE_EXISTS ->
-                new RequestException(ErrorKind.FAILED_PRECONDITION, "etcdserver: lease already exists");
-            case COMPACTED -> new RequestException(ErrorKind.OUT_OF_RANGE, COMPACTED);
+            case LEASE_NOT_FOUND -> ErrorKind.NOT_FOUND.because("etcdserver: requested lease not found");
+            case LEASE_EXISTS -> ErrorKind.FAILED_PRECONDITION.because("etcdserver: lease already exists");
+            case COMPACTED -> ErrorKind.OUT_OF_RANGE.because(COMPACTED);
             case FUTURE_REVISION ->
-                new RequestException(
-                        ErrorKind.OUT_OF_RANGE, "etcdserver: mvcc: required revision is a future revision");
-            case NO_SPACE ->
-                new RequestException(ErrorKind.RESOURCE_EXHAUSTED, "etcdserver: mvcc: database space exceeded");
+                ErrorKind.OUT_OF_RANGE.because("etcdserver: mvcc: required revision is a future revision");
+            case NO_SPACE -> ErrorKind.RESOURCE_EXHAUSTED.because("etcdserver: mvcc: database space exceeded");
             case FEATURE_FULL -> withReason(ErrorKind.RESOURCE_EXHAUSTED, FEATURE_FULL, Failure.FEATURE_FULL.name());
             case AUDIT_LOG_FULL ->
                 withReason(ErrorKind.RESOURCE_EXHAUSTED, AUDIT_LOG_FULL, Failure.FEATURE_FULL.name());
@@ -188,11 +184,10 @@ public final class RequestErrors {
                 withReason(ErrorKind.RESOURCE_EXHAUSTED, STORED_BYTES_LIMIT, Failure.STORED_BYTES_LIMIT.name());
             case NOT_PRIMARY -> of(Outcome.Reason.NOT_PRIMARY);
             case READ_ONLY -> withReason(ErrorKind.FAILED_PRECONDITION, READ_ONLY, failure.name());
-            case CORRUPT -> new RequestException(ErrorKind.DATA_LOSS, "etcdserver: corrupt cluster");
+            case CORRUPT -> ErrorKind.DATA_LOSS.because("etcdserver: corrupt cluster");
             case UNAUTHENTICATED -> emptyUser();
             case PASSWORD_CHANGED -> invalidToken();
-            case PERMISSION_DENIED ->
-                new RequestException(ErrorKind.PERMISSION_DENIED, "etcdserver: permission denied");
+            case PERMISSION_DENIED -> ErrorKind.PERMISSION_DENIED.because("etcdserver: permission denied");
             case ROOT_USER_MISSING -> failedPrecondition("etcdserver: root user does not exist");
             case ROOT_ROLE_NOT_GRANTED -> failedPrecondition("etcdserver: root user does not have root role");
             case USER_EXISTS -> failedPrecondition("etcdserver: user name already exists");
@@ -205,13 +200,13 @@ public final class RequestErrors {
             case TOKEN_EXISTS ->
                 failedPrecondition("althing: the user has a token with this name: rotate or revoke it");
             case TOKEN_NOT_FOUND ->
-                new RequestException(ErrorKind.NOT_FOUND, "althing: the user has no such token; it may have expired");
+                ErrorKind.NOT_FOUND.because("althing: the user has no such token; it may have expired");
             case TOO_MANY_TOKENS -> failedPrecondition("althing: the user has too many tokens: revoke one first");
             case USER_OF_PROVIDER -> failedPrecondition(USER_OF_PROVIDER);
             case NAME_OF_ANOTHER_USER -> failedPrecondition(NAME_OF_ANOTHER_USER);
             case TOO_MANY_PROVIDER_USERS ->
                 failedPrecondition("althing: single sign-on has created too many users: delete those who have left");
-            case MEMBER_NOT_FOUND -> new RequestException(ErrorKind.NOT_FOUND, "etcdserver: member not found");
+            case MEMBER_NOT_FOUND -> ErrorKind.NOT_FOUND.because("etcdserver: member not found");
             case MEMBER_ID_EXISTS -> failedPrecondition("etcdserver: member ID already exist");
             case PEER_URLS_EXIST -> failedPrecondition("etcdserver: Peer URLs already exists");
             case MEMBER_BEING_REPLACED -> failedPrecondition("this member is already being replaced; see member list");
@@ -222,7 +217,7 @@ public final class RequestErrors {
                 responseTooLarge(
                         "the responses in progress use all memory reserved for them (--max-ranges-bytes): try again");
             case INTERNAL_ERROR -> withReason(ErrorKind.INTERNAL, APPLY_FAILED, failure.name());
-            case CANCELLED -> new RequestException(ErrorKind.CANCELLED, "althing: the client cancelled the request");
+            case CANCELLED -> ErrorKind.CANCELLED.because("althing: the client cancelled the request");
             case STEP_LIMIT, READ_LIMIT, WRITE_LIMIT -> invalid("althing: " + failure.budgetText());
             case LEASE_FULL -> failedPrecondition("althing: " + failure.budgetText());
             case ENTRY_FULL -> of(new Outcome.Unavailable<>(Outcome.Reason.OVERLOADED, true));
@@ -239,7 +234,7 @@ public final class RequestErrors {
     }
 
     public static RequestException serverStopped() {
-        return new RequestException(ErrorKind.UNAVAILABLE, "etcdserver: server stopped");
+        return ErrorKind.UNAVAILABLE.because("etcdserver: server stopped");
     }
 
     public static RequestException notForLearners() {
@@ -255,7 +250,7 @@ public final class RequestErrors {
     }
 
     public static RequestException transferTimedOut() {
-        return new RequestException(ErrorKind.UNKNOWN, "etcdserver: request timed out, leader transfer took too long");
+        return ErrorKind.UNKNOWN.because("etcdserver: request timed out, leader transfer took too long");
     }
 
     public static RequestException notCapable() {
@@ -271,7 +266,7 @@ public final class RequestErrors {
     }
 
     public static RequestException invalidToken() {
-        return new RequestException(ErrorKind.UNAUTHENTICATED, INVALID_TOKEN);
+        return ErrorKind.UNAUTHENTICATED.because(INVALID_TOKEN);
     }
 
     public static RequestException authRevisionIsOld() {
@@ -284,7 +279,7 @@ public final class RequestErrors {
     }
 
     private static RequestException failedPrecondition(String text) {
-        return new RequestException(ErrorKind.FAILED_PRECONDITION, text);
+        return ErrorKind.FAILED_PRECONDITION.because(text);
     }
 
     /// Returns the error for a request that the cluster could not serve. Unlike
@@ -328,17 +323,16 @@ public final class RequestErrors {
     public static RequestException of(Outcome.Reason reason) {
         return switch (reason) {
             case NO_LEADER -> noLeader();
-            case LEADER_CHANGED -> new RequestException(ErrorKind.UNAVAILABLE, "etcdserver: leader changed");
-            case TIMED_OUT -> new RequestException(ErrorKind.UNAVAILABLE, "etcdserver: request timed out");
-            case OVERLOADED -> new RequestException(ErrorKind.RESOURCE_EXHAUSTED, TOO_MANY_REQUESTS);
+            case LEADER_CHANGED -> ErrorKind.UNAVAILABLE.because("etcdserver: leader changed");
+            case TIMED_OUT -> ErrorKind.UNAVAILABLE.because("etcdserver: request timed out");
+            case OVERLOADED -> ErrorKind.RESOURCE_EXHAUSTED.because(TOO_MANY_REQUESTS);
             case TOO_LARGE -> requestTooLarge();
             case STOPPED -> serverStopped();
             case NOT_PRIMARY -> notPrimary("this cluster is not the primary: `ctl standby status` names the primary");
             // etcd returns this error without a specific gRPC status code.
             case NOT_ENOUGH_STARTED ->
-                new RequestException(
-                        ErrorKind.UNKNOWN, "etcdserver: re-configuration failed due to not enough started members");
-            case UNHEALTHY -> new RequestException(ErrorKind.UNAVAILABLE, "etcdserver: unhealthy cluster");
+                ErrorKind.UNKNOWN.because("etcdserver: re-configuration failed due to not enough started members");
+            case UNHEALTHY -> ErrorKind.UNAVAILABLE.because("etcdserver: unhealthy cluster");
             case NOT_A_LEARNER -> failedPrecondition("etcdserver: can only promote a learner member");
             case LEARNER_NOT_READY ->
                 failedPrecondition("etcdserver: can only promote a learner member which is in sync with leader");
@@ -346,14 +340,13 @@ public final class RequestErrors {
     }
 
     private static RequestException responseTooLarge(String text) {
-        return new RequestException(
-                ErrorKind.RESOURCE_EXHAUSTED,
+        return ErrorKind.RESOURCE_EXHAUSTED.because(
                 "althing: " + text + "; read fewer keys at a time: set a limit and continue after the last key"
                         + " (etcdctl get --limit), or use KV.RangeStream");
     }
 
     private static RequestException invalid(String text) {
-        return new RequestException(ErrorKind.INVALID_ARGUMENT, text);
+        return ErrorKind.INVALID_ARGUMENT.because(text);
     }
 
     /// Returns the error that ends an open call whose caller has lost a permission. A call that
@@ -362,9 +355,8 @@ public final class RequestErrors {
     public static RequestException revoked(Failure failure) {
         return switch (failure) {
             case UNAUTHENTICATED ->
-                new RequestException(ErrorKind.UNAVAILABLE, "althing: authentication was enabled: repeat the call");
-            case PASSWORD_CHANGED ->
-                new RequestException(ErrorKind.UNAVAILABLE, "althing: the password has changed: log in again");
+                ErrorKind.UNAVAILABLE.because("althing: authentication was enabled: repeat the call");
+            case PASSWORD_CHANGED -> ErrorKind.UNAVAILABLE.because("althing: the password has changed: log in again");
             default -> of(failure);
         };
     }

@@ -179,7 +179,6 @@ public final class Expansion {
     }
 
     private static RequestException refusal(String what) {
-        return new RequestException(
-                ErrorKind.INVALID_ARGUMENT, "althing: the request " + what + ": send several smaller ones");
+        return ErrorKind.INVALID_ARGUMENT.because("althing: the request " + what + ": send several smaller ones");
     }
 }

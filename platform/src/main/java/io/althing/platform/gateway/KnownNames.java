@@ -59,8 +59,8 @@ final class KnownNames {
         } else if (field.getJavaType() == FieldDescriptor.JavaType.ENUM && !value.isNull()) {
             checkEnum(field.getEnumType(), JsonTrees.isScalar(value) ? value.asText() : JsonTrees.write(value), path);
         } else if (field.getJavaType() == FieldDescriptor.JavaType.BYTE_STRING && !value.isNull() && !isBase64(value)) {
-            throw new RequestException(
-                    ErrorKind.INVALID_ARGUMENT, "the field " + path + " holds bytes: send them as a string in Base64");
+            throw ErrorKind.INVALID_ARGUMENT.because(
+                    "the field " + path + " holds bytes: send them as a string in Base64");
         }
     }
 
@@ -82,10 +82,8 @@ final class KnownNames {
     static RequestException path(String given, List<String> served) {
         String folder = given.substring(0, given.lastIndexOf('/') + 1);
         var beside = served.stream().filter(each -> each.startsWith(folder)).toList();
-        return new RequestException(
-                ErrorKind.NOT_FOUND,
-                "there is no call " + cut(given) + hint(given, served) + " Possible: "
-                        + String.join(", ", beside.isEmpty() ? served : beside));
+        return ErrorKind.NOT_FOUND.because("there is no call " + cut(given) + hint(given, served) + " Possible: "
+                + String.join(", ", beside.isEmpty() ? served : beside));
     }
 
     private static void checkEnum(EnumDescriptor type, String given, String path) {
@@ -111,7 +109,7 @@ final class KnownNames {
 
     private static RequestException refusal(String problem, String given, List<String> known) {
         String all = known.isEmpty() ? " This request has no fields." : " Possible: " + String.join(", ", known);
-        return new RequestException(ErrorKind.INVALID_ARGUMENT, problem + hint(given, known) + all);
+        return ErrorKind.INVALID_ARGUMENT.because(problem + hint(given, known) + all);
     }
 
     private static String hint(String given, List<String> known) {

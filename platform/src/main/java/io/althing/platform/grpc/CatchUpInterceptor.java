@@ -6,7 +6,6 @@ import io.althing.node.condition.ApplyHealth;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestErrors;
-import io.althing.platform.error.RequestException;
 import io.althing.store.StoreView;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -44,9 +43,7 @@ public final class CatchUpInterceptor implements ServerInterceptor {
             return next.startCall(call, headers);
         }
         if (health.isHeld) {
-            call.close(
-                    GrpcErrors.status(new RequestException(ErrorKind.UNAVAILABLE, health.whyBlocked())),
-                    new Metadata());
+            call.close(GrpcErrors.status(ErrorKind.UNAVAILABLE.because(health.whyBlocked())), new Metadata());
             return new ServerCall.Listener<>() {};
         }
         var deferred = new DeferredCall<>(call, headers, next);

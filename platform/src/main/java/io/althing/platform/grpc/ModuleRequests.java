@@ -68,7 +68,7 @@ public final class ModuleRequests {
             case Outcome.Answered<CommandResult>(CommandResult.Failed(var _, var failure)) ->
                 throw RequestErrors.of(failure);
             case Outcome.Answered<CommandResult>(var other) ->
-                throw new RequestException(ErrorKind.INTERNAL, "not a result of a module: " + other);
+                throw ErrorKind.INTERNAL.because("not a result of a module: " + other);
             case Outcome.Unavailable<CommandResult> unavailable -> throw RequestErrors.of(unavailable);
         };
     }
@@ -77,6 +77,6 @@ public final class ModuleRequests {
     /// example because a member lacks the module.
     public static RequestException unexpected(ModuleResponse response) {
         String text = response instanceof ModuleRejection(var reason) ? reason : response.toString();
-        return new RequestException(ErrorKind.FAILED_PRECONDITION, text);
+        return ErrorKind.FAILED_PRECONDITION.because(text);
     }
 }

@@ -16,8 +16,8 @@ public final class RequiredField {
     /// @throws RequestException with `INVALID_ARGUMENT` if the field is not set
     public static void check(boolean isSet, String name, String values) {
         if (!isSet) {
-            throw new RequestException(
-                    ErrorKind.INVALID_ARGUMENT, "althing: the field `" + name + "` is missing: set it to " + values);
+            throw ErrorKind.INVALID_ARGUMENT.because(
+                    "althing: the field `" + name + "` is missing: set it to " + values);
         }
     }
 }

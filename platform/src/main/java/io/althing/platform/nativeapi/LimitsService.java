@@ -8,8 +8,6 @@ import io.althing.api.v1.SetLimitsRequest;
 import io.althing.api.v1.SetLimitsResponse;
 import io.althing.node.Member;
 import io.althing.platform.authentication.AuthenticationInterceptor;
-import io.althing.platform.error.RequestErrors;
-import io.althing.platform.error.RequestException;
 import io.althing.platform.grpc.ModuleRequests;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.store.auth.AuthState;
@@ -57,26 +55,27 @@ final class LimitsService extends LimitsGrpc.LimitsImplBase {
 
     private static AuthChange command(SetLimitsRequest request, AuthState auth) {
         if (request.getUser().isEmpty() == request.getRole().isEmpty()) {
-            throw invalid("name either a user or a role");
+            throw LoginsService.invalid("name either a user or a role");
         }
         if (request.getUser().equals(User.ROOT) || request.getRole().equals(UserRole.ROOT)) {
-            throw invalid("root has no limits, so that an operator can always change those of others");
+            throw LoginsService.invalid("root has no limits, so that an operator can always change those of others");
         }
         if (request.getLimitsCount() == 0) {
-            throw invalid("name at least one of the limits " + labels());
+            throw LoginsService.invalid("name at least one of the limits " + labels());
         }
         Team team =
                 auth.teams().ofRole(request.getRole().isEmpty() ? auth.payerOf(request.getUser()) : request.getRole());
         if (team != null
                 && !request.getRole().equals(team.ownRole())
                 && request.getLimitsMap().values().stream().anyMatch(value -> value != 0)) {
-            throw invalid("the users of the team " + team.name()
+            throw LoginsService.invalid("the users of the team " + team.name()
                     + " share the limits of the team: set them with `ctl limit set team " + team.name() + "`");
         }
         var values = new TreeMap<UserLimit, Long>();
         request.getLimitsMap().forEach((label, value) -> {
             if (value < UNLIMITED) {
-                throw invalid("a limit must be above 0, 0 to remove it, or -1 for unlimited, not " + value);
+                throw LoginsService.invalid(
+                        "a limit must be above 0, 0 to remove it, or -1 for unlimited, not " + value);
             }
             values.put(limit(label), value == UNLIMITED ? UserLimits.UNLIMITED : value);
         });
@@ -89,15 +88,11 @@ final class LimitsService extends LimitsGrpc.LimitsImplBase {
         return Stream.of(UserLimit.values())
                 .filter(limit -> limit.label().equals(label))
                 .findFirst()
-                .orElseThrow(() -> invalid("the name of a limit must be one of " + labels()));
+                .orElseThrow(() -> LoginsService.invalid("the name of a limit must be one of " + labels()));
     }
 
     private static List<String> labels() {
         return Stream.of(UserLimit.values()).map(UserLimit::label).toList();
-    }
-
-    private static RequestException invalid(String text) {
-        return RequestErrors.of(new IllegalArgumentException(text));
     }
 
     @Override

@@ -173,8 +173,7 @@ final class LoginsService extends LoginsGrpc.LoginsImplBase {
         if (user.name().equals(caller.user())
                 && AccessTokens.of(store.auth(), caller) instanceof AccessToken used
                 && !used.kind().isOfPerson()) {
-            throw new RequestException(
-                    ErrorKind.FAILED_PRECONDITION,
+            throw ErrorKind.FAILED_PRECONDITION.because(
                     "althing: a token for programs cannot create or rotate the tokens of its own user: log in with the"
                             + " password or through single sign-on, or ask an administrator");
         }
@@ -283,7 +282,7 @@ final class LoginsService extends LoginsGrpc.LoginsImplBase {
         }
     }
 
-    private static RequestException invalid(String text) {
+    static RequestException invalid(String text) {
         return RequestErrors.of(new IllegalArgumentException(text));
     }
 }

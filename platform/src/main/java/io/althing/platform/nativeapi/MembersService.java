@@ -22,7 +22,6 @@ import io.althing.node.SkipResult;
 import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestErrors;
-import io.althing.platform.error.RequestException;
 import io.althing.platform.grpc.LeaderTransferWait;
 import io.althing.platform.grpc.PeerUrls;
 import io.althing.platform.grpc.UnaryResponses;
@@ -109,13 +108,12 @@ final class MembersService extends MembersGrpc.MembersImplBase {
         try {
             step = ApplyStep.parse(request.getCommand());
         } catch (IllegalArgumentException e) {
-            call.onError(new RequestException(ErrorKind.INVALID_ARGUMENT, String.valueOf(e.getMessage())));
+            call.onError(ErrorKind.INVALID_ARGUMENT.because(String.valueOf(e.getMessage())));
             return;
         }
         member.skip(step, request.getIgnoreAbsent(), result -> {
             switch (result) {
-                case SkipResult.Refused(var reason) ->
-                    call.onError(new RequestException(ErrorKind.FAILED_PRECONDITION, reason));
+                case SkipResult.Refused(var reason) -> call.onError(ErrorKind.FAILED_PRECONDITION.because(reason));
                 case SkipResult.Decided decided -> {
                     audit(caller, step);
                     UnaryResponses.complete(

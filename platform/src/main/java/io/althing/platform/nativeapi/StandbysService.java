@@ -108,8 +108,7 @@ final class StandbysService extends StandbysGrpc.StandbysImplBase {
         asRoot(call, caller -> {
             Duration lockWait = request.hasLockWaitMillis() ? Duration.ofMillis(request.getLockWaitMillis()) : null;
             if (lockWait != null && (lockWait.isNegative() || lockWait.compareTo(LOCK_WAIT_MAX) > 0)) {
-                throw new RequestException(
-                        ErrorKind.INVALID_ARGUMENT, "althing: the wait for locks must be from 0 to 1 h");
+                throw ErrorKind.INVALID_ARGUMENT.because("althing: the wait for locks must be from 0 to 1 h");
             }
             return control()
                     .promote(

@@ -9,6 +9,7 @@ import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.feature.Features;
+import io.althing.platform.grpc.ByteStrings;
 import io.althing.platform.grpc.ModuleRequests;
 import io.althing.platform.read.OwnState;
 import io.althing.platform.team.TeamPart;
@@ -55,7 +56,8 @@ final class TeamDataCalls {
             throw new IllegalArgumentException("part_number must be from 0 to " + (parts.size() - 1));
         }
         TeamPart part = parts.get(number);
-        TeamPart.RowPage rows = OwnState.read(() -> part.read(member.store(), team, bytes(request.getFrom())));
+        TeamPart.RowPage rows =
+                OwnState.read(() -> part.read(member.store(), team, ByteStrings.toBytes(request.getFrom())));
         var page = TeamDataPage.newBuilder()
                 .setPart(part.name())
                 .setParts(parts.size())
@@ -73,10 +75,6 @@ final class TeamDataCalls {
         return page.build();
     }
 
-    private static Bytes bytes(ByteString wire) {
-        return Bytes.wrap(wire.toByteArray());
-    }
-
     CompletableFuture<TeamDataWritten> write(Caller caller, WriteTeamDataRequest request) {
         Team team = Team.checked(request.getName());
         if (!member.store().auth().teams().isFrozen(team)) {
@@ -84,7 +82,8 @@ final class TeamDataCalls {
         }
         List<TeamPart.StoredRow> rows = request.getRowsList().stream()
                 .limit(STEP_ROWS_MAX)
-                .map(row -> new TeamPart.StoredRow(bytes(row.getKey()), row.hasValue() ? bytes(row.getValue()) : null))
+                .map(row -> new TeamPart.StoredRow(
+                        ByteStrings.toBytes(row.getKey()), row.hasValue() ? ByteStrings.toBytes(row.getValue()) : null))
                 .toList();
         boolean isOfKeys = request.getPart().equals(TeamPart.KEYS);
         Command command = isOfKeys ? ofKeys(team, rows) : ofTable(team, request, rows);

@@ -131,13 +131,11 @@ final class TeamsService extends TeamsGrpc.TeamsImplBase {
                                 .toArray(CompletableFuture[]::new))
                         .handle((_, failure) -> {
                             if (failure != null) {
-                                throw new RequestException(
-                                        ErrorKind.FAILED_PRECONDITION,
-                                        "althing: the team " + team.name()
-                                                + " exists, but is not completely set up: run `ctl team update "
-                                                + team.name()
-                                                + "`. The cause is: "
-                                                + RequestErrors.of(failure).getMessage());
+                                throw ErrorKind.FAILED_PRECONDITION.because("althing: the team " + team.name()
+                                        + " exists, but is not completely set up: run `ctl team update "
+                                        + team.name()
+                                        + "`. The cause is: "
+                                        + RequestErrors.of(failure).getMessage());
                             }
                             return change;
                         }));
@@ -148,12 +146,10 @@ final class TeamsService extends TeamsGrpc.TeamsImplBase {
         limits.put(UserLimit.STORED_BYTES, member.quota().newTeamBytes());
         return write(caller, team, new AuthChange.LimitRole(team.ownRole(), new UserLimits(limits)))
                 .exceptionally(failure -> {
-                    throw new RequestException(
-                            ErrorKind.FAILED_PRECONDITION,
-                            "althing: the team " + team.name()
-                                    + " exists, but may have no limits: run `ctl limit set team` and `ctl team update`."
-                                    + " The cause is: "
-                                    + RequestErrors.of(failure).getMessage());
+                    throw ErrorKind.FAILED_PRECONDITION.because("althing: the team " + team.name()
+                            + " exists, but may have no limits: run `ctl limit set team` and `ctl team update`."
+                            + " The cause is: "
+                            + RequestErrors.of(failure).getMessage());
                 });
     }
 
@@ -174,16 +170,12 @@ final class TeamsService extends TeamsGrpc.TeamsImplBase {
     private static RequestException error(Team team, Failure failure) {
         return switch (failure) {
             case ROLE_EXISTS ->
-                new RequestException(
-                        ErrorKind.ALREADY_EXISTS,
-                        "althing: the team " + team.name()
-                                + " exists, or a role has a name that begins with " + team.name()
-                                + ": and would become its role;"
-                                + " see `ctl team list` and `ctl role list`");
+                ErrorKind.ALREADY_EXISTS.because("althing: the team " + team.name()
+                        + " exists, or a role has a name that begins with " + team.name()
+                        + ": and would become its role;"
+                        + " see `ctl team list` and `ctl role list`");
             case ROLE_NOT_FOUND ->
-                new RequestException(
-                        ErrorKind.NOT_FOUND,
-                        "althing: there is no team " + team.name() + ": `ctl team list` shows all");
+                ErrorKind.NOT_FOUND.because("althing: there is no team " + team.name() + ": `ctl team list` shows all");
             default -> RequestErrors.of(failure);
         };
     }

@@ -81,7 +81,7 @@ public final class ChangeFeed implements AutoCloseable {
 
     private synchronized void open(long from) {
         if (!isClosed) {
-            watch = new WatchSubscription(hub, executor, range, from, true, this::receive);
+            watch = new WatchSubscription(hub, executor, range, from, this::receive);
         }
     }
 

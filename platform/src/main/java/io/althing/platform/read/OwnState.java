@@ -31,8 +31,7 @@ public final class OwnState {
             } catch (VersionCompactedException _) {
                 // Retry with the newer state.
             } catch (EngineClosedException _) {
-                throw new RequestException(
-                        ErrorKind.UNAVAILABLE,
+                throw ErrorKind.UNAVAILABLE.because(
                         "althing: this member is shutting down or installing a snapshot: try again");
             }
         }

@@ -167,8 +167,7 @@ final class OpenIdProvider implements AutoCloseable {
         String reason = response.indicatesSuccess()
                 ? "it has sent no ID token"
                 : response.toErrorResponse().getErrorObject().getCode();
-        throw new RequestException(
-                ErrorKind.UNAUTHENTICATED,
+        throw ErrorKind.UNAUTHENTICATED.because(
                 "althing: the provider has refused the sign-in (" + reason + "): sign in again");
     }
 
@@ -285,18 +284,15 @@ final class OpenIdProvider implements AutoCloseable {
     /// Returns the error for a bad ID token. It begins like the error after which the SDK fetches
     /// a new token.
     static RequestException invalid(String reason) {
-        return new RequestException(
-                ErrorKind.UNAUTHENTICATED, RequestErrors.INVALID_TOKEN + ": the ID token is refused: " + reason);
+        return ErrorKind.UNAUTHENTICATED.because(RequestErrors.INVALID_TOKEN + ": the ID token is refused: " + reason);
     }
 
     private RequestException unavailable(String reason) {
         if (throttle.admit("provider", System.nanoTime()) >= 0) {
             LOG.log(System.Logger.Level.WARNING, "event=oidc_provider_failed reason=\"{0}\"", reason);
         }
-        return new RequestException(
-                ErrorKind.UNAVAILABLE,
-                "althing: single sign-on cannot use the provider: " + reason
-                        + ". Try again later, or log in with a password");
+        return ErrorKind.UNAVAILABLE.because("althing: single sign-on cannot use the provider: " + reason
+                + ". Try again later, or log in with a password");
     }
 
     @Override

@@ -10,7 +10,6 @@ import io.althing.platform.authentication.IdTokens;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestErrors;
-import io.althing.platform.error.RequestException;
 import io.althing.store.StoreView;
 import io.althing.store.auth.AccessToken;
 import io.althing.store.auth.AuthState;
@@ -142,8 +141,7 @@ final class SignIns implements IdTokens, AutoCloseable {
         AuthState auth = this.<StoreView>await(member::awaitLinearizable).auth();
         ClusterTime now = member.tokenTime();
         if (!auth.isEnabled()) {
-            throw new RequestException(
-                    ErrorKind.FAILED_PRECONDITION, "althing: authentication is off, so no sign-in is needed");
+            throw ErrorKind.FAILED_PRECONDITION.because("althing: authentication is off, so no sign-in is needed");
         }
         AccessToken session = AccessTokens.stored("", kind, secret, person.issuedMillis(), expiresMillis);
         if (callerOf(auth, person, session, now) instanceof Caller known) {
@@ -177,8 +175,7 @@ final class SignIns implements IdTokens, AutoCloseable {
         if (callerOf(member.store().auth(), person, session, now) instanceof Caller caller) {
             return caller;
         }
-        throw new RequestException(
-                ErrorKind.PERMISSION_DENIED,
+        throw ErrorKind.PERMISSION_DENIED.because(
                 "althing: none of the " + groups.size() + " groups of " + person.user() + " has a role in this cluster:"
                         + " ask an administrator to check the groups, --oidc-scopes and --oidc-roles");
     }

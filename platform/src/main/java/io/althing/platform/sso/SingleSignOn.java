@@ -91,8 +91,8 @@ public final class SingleSignOn {
 
     private SignIns enabled() {
         if (signIns == null) {
-            throw new RequestException(
-                    ErrorKind.FAILED_PRECONDITION, "single sign-on is off at this member, which has no --oidc-issuer");
+            throw ErrorKind.FAILED_PRECONDITION.because(
+                    "single sign-on is off at this member, which has no --oidc-issuer");
         }
         return signIns;
     }

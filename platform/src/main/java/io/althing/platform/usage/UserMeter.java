@@ -100,8 +100,7 @@ final class UserMeter {
     RequestException refuse(UserLimit limit, long max) {
         refused.merge(limit, 1L, Long::sum);
         boolean isRate = limit == UserLimit.REQUESTS_PER_SECOND || limit == UserLimit.BYTES_PER_SECOND;
-        return new RequestException(
-                ErrorKind.RESOURCE_EXHAUSTED,
+        return ErrorKind.RESOURCE_EXHAUSTED.because(
                 (isRate ? "etcdserver: too many requests" : "althing: too many " + limit.label())
                         + ": "
                         + (all.auth.get().user(name) == null

@@ -61,7 +61,7 @@ public final class WaitingCall<A> implements StreamObserver<A> {
     /// @param each receives the events, or the notice that they were compacted; it may respond to
     ///     the call
     public void follow(WatchHub hub, KeyRange range, long from, Consumer<PollResult> each) {
-        hold(() -> new WatchSubscription(hub, all.callbackExecutor(), range, from, true, each)::close);
+        hold(() -> new WatchSubscription(hub, all.callbackExecutor(), range, from, each)::close);
     }
 
     /// Starts to wait on a resource, such as a watch, which is released when the call ends. Any

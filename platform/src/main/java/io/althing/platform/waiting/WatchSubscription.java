@@ -1,6 +1,5 @@
 package io.althing.platform.waiting;
 
-import io.althing.node.Member;
 import io.althing.store.data.KeyRange;
 import io.althing.store.watch.StoreWatcher;
 import io.althing.store.watch.StoreWatcher.PollResult;
@@ -27,34 +26,18 @@ public final class WatchSubscription implements AutoCloseable {
 
     private volatile boolean isClosed;
 
-    /// Starts to watch the cluster's ordinary keys.
+    /// Starts to watch the keyspace of `hub`: the ordinary keys, or those of a state machine module.
     ///
     /// @param from the first revision to report
-    /// @param withPuts whether to report puts as well as deletions
     /// @param each receives the events, or the notice that they were compacted; never
     ///     [PollResult.NoEvents]
     public WatchSubscription(
-            Member member,
-            CallbackExecutor callbackExecutor,
-            KeyRange range,
-            long from,
-            boolean withPuts,
-            Consumer<PollResult> each) {
-        this(member.watches(), callbackExecutor, range, from, withPuts, each);
-    }
+            WatchHub hub, CallbackExecutor callbackExecutor, KeyRange range, long from, Consumer<PollResult> each) {
 
-    /// Starts to watch the keyspace of `hub`, such as that of a state machine module.
-    public WatchSubscription(
-            WatchHub hub,
-            CallbackExecutor callbackExecutor,
-            KeyRange range,
-            long from,
-            boolean withPuts,
-            Consumer<PollResult> each) {
         this.hub = hub;
         this.callbackExecutor = callbackExecutor;
         this.each = each;
-        this.storeWatcher = hub.open(range, from, withPuts, true, false, this::wake);
+        this.storeWatcher = hub.open(range, from, true, true, false, this::wake);
         begin();
     }
 

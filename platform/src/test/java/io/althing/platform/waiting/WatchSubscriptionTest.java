@@ -32,7 +32,7 @@ class WatchSubscriptionTest {
     }
 
     private WatchSubscription follow(CallbackExecutor callbackExecutor, long from, Consumer<PollResult> each) {
-        return new WatchSubscription(hub, callbackExecutor, RANGE, from, true, each);
+        return new WatchSubscription(hub, callbackExecutor, RANGE, from, each);
     }
 
     private void put() {

@@ -100,7 +100,7 @@ public final class AgentProcess implements AutoCloseable {
                         options.http()));
         http.setExecutor(requests);
         var directory =
-                new CachedDirectory(cache, options.token(), options.dns().getAddress());
+                new CachedDirectory(cache, options.token(), options.dns().getAddress(), "");
         var responder = new DnsResponder(directory, DnsOptions.of(List.of(options.domain()), options.datacenter(), 0));
         var limits = new SourceLimits(SourceLimits.PER_SECOND_DEFAULT, new SecureRandom().nextInt(), System.nanoTime());
         this.dns = listen(

@@ -42,12 +42,8 @@ final class CachedDirectory implements DnsDirectory {
     private final String datacenter;
 
     /// @param server the IP address of this agent
-    CachedDirectory(QueryCache cache, String token, InetAddress server) {
-        this(cache, token, server, "");
-    }
-
     /// @param datacenter the data centre to query; empty for the members' own data centre
-    private CachedDirectory(QueryCache cache, String token, InetAddress server, String datacenter) {
+    CachedDirectory(QueryCache cache, String token, InetAddress server, String datacenter) {
         this.cache = cache;
         this.datacenter = datacenter;
         this.token = token;

@@ -49,10 +49,6 @@ final class Servers {
 
     private record OpenQuery(URI member, Future<?> response, LongConsumer onConfirmed) {}
 
-    Servers(List<URI> members) {
-        this(members, "");
-    }
-
     /// @param ownToken the agent's token, which proves to members that a registration comes through
     ///     this agent; empty for none
     Servers(List<URI> members, String ownToken) {

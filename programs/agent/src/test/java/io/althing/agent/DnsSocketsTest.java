@@ -63,8 +63,8 @@ class DnsSocketsTest {
 
     private static DnsResponder responder(FakeMember member, Path directory) throws Exception {
         var cache = new QueryCache(
-                new Servers(List.of(URI.create(member.url()))), new CacheFiles(directory), InstantSource.system());
-        var services = new CachedDirectory(cache, "", InetAddress.getLoopbackAddress());
+                new Servers(List.of(URI.create(member.url())), ""), new CacheFiles(directory), InstantSource.system());
+        var services = new CachedDirectory(cache, "", InetAddress.getLoopbackAddress(), "");
         return new DnsResponder(services, DnsOptions.of(List.of("consul"), "dc1", 0));
     }
 }

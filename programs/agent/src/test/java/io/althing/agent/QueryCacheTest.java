@@ -36,7 +36,7 @@ class QueryCacheTest {
     void read() throws Exception {
         first = new FakeMember();
         second = new FakeMember();
-        servers = new Servers(List.of(URI.create(first.url()), URI.create(second.url())));
+        servers = new Servers(List.of(URI.create(first.url()), URI.create(second.url())), "");
         files = new CacheFiles(directory);
         cache = new QueryCache(servers, files, () -> Instant.ofEpochMilli(nowMillis.get()));
         assertThat(ageMillis()).isZero();

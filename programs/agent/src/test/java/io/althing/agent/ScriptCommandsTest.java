@@ -37,7 +37,7 @@ class ScriptCommandsTest {
                 new ArrayList<>(List.of("--server", member.url(), "--node=n1", "--data-dir=" + directory));
         arguments.addAll(List.of(flags));
         AgentOptions options = AgentOptions.parse(arguments, Map.of());
-        return new ScriptCommands(new Servers(options.servers()), options);
+        return new ScriptCommands(new Servers(options.servers(), ""), options);
     }
 
     @Test

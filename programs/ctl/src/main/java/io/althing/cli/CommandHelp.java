@@ -1,14 +1,10 @@
 package io.althing.cli;
 
+import io.althing.api.mapping.PackagedFiles;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.CommonOptions;
 import io.althing.cli.terminal.Terminal;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import picocli.CommandLine;
@@ -102,14 +98,10 @@ public final class CommandHelp {
     }
 
     private static List<String> allExamples() {
-        try (InputStream in = Objects.requireNonNull(CommandHelp.class.getResourceAsStream("examples.txt"))) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8)
-                    .lines()
-                    .filter(line -> !line.isEmpty() && !line.startsWith("#"))
-                    .map(line -> "althing ctl " + line)
-                    .toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException("the examples of ctl cannot be read", e);
-        }
+        return PackagedFiles.text(CommandHelp.class, "examples.txt")
+                .lines()
+                .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                .map(line -> "althing ctl " + line)
+                .toList();
     }
 }

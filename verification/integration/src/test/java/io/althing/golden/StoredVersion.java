@@ -7,6 +7,7 @@ import io.althing.store.Store;
 import io.althing.store.StoreSnapshot;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyValue;
+import io.althing.store.encoding.KeyspaceId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -27,7 +28,7 @@ record StoredVersion(@Nullable TypedStateMachine<?> machine, KeyValue pair, bool
     static List<StoredVersion> allOf(Store store) throws IOException {
         var all = new ArrayList<StoredVersion>();
         try (StoreSnapshot snapshot = store.snapshot()) {
-            snapshot.versions((pair, isDelete) -> all.add(new StoredVersion(null, pair, isDelete)));
+            snapshot.versions(KeyspaceId.CLIENTS, (pair, isDelete) -> all.add(new StoredVersion(null, pair, isDelete)));
             for (var machine : machines()) {
                 snapshot.versions(
                         machine.number(), (pair, isDelete) -> all.add(new StoredVersion(machine, pair, isDelete)));

@@ -2,6 +2,7 @@ package io.althing.simulation;
 
 import io.althing.simulation.command.SimulationCommand;
 import io.althing.simulation.gossip.GossipCommand;
+import io.althing.simulation.patch.PatchCompiler;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +26,7 @@ public final class Main {
         var command = words.isEmpty() ? null : commands.get(words.getFirst());
         System.exit(
                 command == null
-                        ? new SimulationCommand(System.out).run(words)
+                        ? new SimulationCommand(System.out, PatchCompiler::new).run(words)
                         : command.applyAsInt(words.subList(1, words.size())));
     }
 }

@@ -218,7 +218,7 @@ public final class Simulation {
     }
 
     private void checkHistory() {
-        RevisionCheck revisions = new RevisionCheck(allRevisions(), recorder.calls());
+        RevisionCheck revisions = new RevisionCheck(allRevisions(), recorder.calls(), 1);
         LinearizabilityCheck blind = new LinearizabilityCheck(recorder.calls());
         SerializabilityCheck graph = new SerializabilityCheck(recorder.calls());
         WatchCheck watches = new WatchCheck(keyHistory.history());

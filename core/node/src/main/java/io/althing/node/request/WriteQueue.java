@@ -109,27 +109,14 @@ public final class WriteQueue {
         this.lastBatchId = incarnation >>> 2;
     }
 
-    /// Adds a command, from any thread.
-    ///
-    /// @param isDeferred whether it may wait for others, up to [#DEFER_NANOS]
-    /// @return true if the core thread must be woken at once, and false if it must be woken after
-    ///     [#DEFER_NANOS]
-    @CanIgnoreReturnValue
-    public boolean submit(
-            Command command,
-            boolean isDeferred,
-            long deadlineNanos,
-            int commandMaxBytes,
-            Consumer<Outcome<CommandResult>> reply) {
-        return submit(List.of(command), Bytes.EMPTY, isDeferred, deadlineNanos, commandMaxBytes, List.of(reply));
-    }
-
-    /// Adds pipelined commands. They share a batch, and no command is applied before or without the
-    /// earlier ones.
+    /// Adds pipelined commands, from any thread. They share a batch, and no command is applied
+    /// before or without the earlier ones.
     ///
     /// @param protocolMark says which protocol has received the commands; may be empty
+    /// @param isDeferred whether they may wait for others, up to [#DEFER_NANOS]
     /// @param replies one for each command
-    /// @return whether the core thread must be woken at once
+    /// @return true if the core thread must be woken at once, and false if it must be woken after
+    ///     [#DEFER_NANOS]
     @CanIgnoreReturnValue
     public boolean submit(
             List<Command> commands,

@@ -1,6 +1,7 @@
 package io.althing.node.transport;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelInitializer;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
@@ -20,6 +21,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.net.UnknownHostException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Selects Netty's channel classes for TCP and Unix sockets. It prefers the epoll versions if the
@@ -45,6 +47,16 @@ public final class NettyChannels {
             return Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class;
         }
         return Epoll.isAvailable() ? EpollDomainSocketChannel.class : NioDomainSocketChannel.class;
+    }
+
+    /// Returns a handler that passes each new channel to `setUp`, and then removes itself.
+    public static ChannelInitializer<Channel> initializer(Consumer<Channel> setUp) {
+        return new ChannelInitializer<>() {
+            @Override
+            protected void initChannel(Channel channel) {
+                setUp.accept(channel);
+            }
+        };
     }
 
     /// Converts the address of a [io.althing.node.environment.Peer.Endpoint] into one that Netty

@@ -10,7 +10,6 @@ import io.althing.node.environment.SerialScheduler;
 import io.althing.raft.membership.MemberId;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -103,16 +102,13 @@ public final class NettyPeerNetwork implements PeerNetwork {
         var bound = bootstrap
                 .group(loops)
                 .channel(NettyChannels.serverChannelType(address))
-                .childHandler(new ChannelInitializer<Channel>() {
-                    @Override
-                    protected void initChannel(Channel channel) {
-                        inbound.add(channel);
-                        if (encryption != null) {
-                            channel.pipeline().addLast(encryption.accepting());
-                        }
-                        channel.pipeline().addLast(new InboundHandshakeHandler(NettyPeerNetwork.this, limit));
+                .childHandler(NettyChannels.initializer(channel -> {
+                    inbound.add(channel);
+                    if (encryption != null) {
+                        channel.pipeline().addLast(encryption.accepting());
                     }
-                })
+                    channel.pipeline().addLast(new InboundHandshakeHandler(NettyPeerNetwork.this, limit));
+                }))
                 .bind(address)
                 .awaitUninterruptibly();
         if (!bound.isSuccess()) {

@@ -10,7 +10,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.epoll.Epoll;
@@ -127,15 +126,12 @@ final class PeerConnection {
                 .group(network.loops())
                 .channel(NettyChannels.clientChannelType(address))
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
-                .handler(new ChannelInitializer<Channel>() {
-                    @Override
-                    protected void initChannel(Channel fresh) {
-                        if (tls != null) {
-                            fresh.pipeline().addLast(tls.dialling(endpoint));
-                        }
-                        fresh.pipeline().addLast(new HandshakeHandler());
+                .handler(NettyChannels.initializer(fresh -> {
+                    if (tls != null) {
+                        fresh.pipeline().addLast(tls.dialling(endpoint));
                     }
-                })
+                    fresh.pipeline().addLast(new HandshakeHandler());
+                }))
                 .connect(address)
                 .addListener(done -> {
                     if (!done.isSuccess()) {

@@ -3,9 +3,7 @@ package io.althing.node.transport;
 import io.althing.node.environment.Peer;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
-import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -92,15 +90,12 @@ public final class PeerQueryClient implements AutoCloseable {
                 .group(loop)
                 .channel(NettyChannels.clientChannelType(address))
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) Math.min(timeout.toMillis(), CONNECT_MILLIS_MAX))
-                .handler(new ChannelInitializer<Channel>() {
-                    @Override
-                    protected void initChannel(Channel channel) {
-                        if (encryption != null) {
-                            channel.pipeline().addLast(encryption.dialling(where));
-                        }
-                        channel.pipeline().addLast(new QueryHandler(request, answer));
+                .handler(NettyChannels.initializer(channel -> {
+                    if (encryption != null) {
+                        channel.pipeline().addLast(encryption.dialling(where));
                     }
-                })
+                    channel.pipeline().addLast(new QueryHandler(request, answer));
+                }))
                 .connect(address);
         connected.addListener(done -> {
             if (!done.isSuccess()) {

@@ -67,7 +67,14 @@ class WorkClassesTest {
         List<Outcome<CommandResult>> outcomes = new ArrayList<>();
         for (int i = 0; i < times; i++) {
             WriteSource.run(
-                    connection, () -> queue.submit(command, false, nowNanos + TIMEOUT_NANOS, 2 << 20, outcomes::add));
+                    connection,
+                    () -> queue.submit(
+                            List.of(command),
+                            Bytes.EMPTY,
+                            false,
+                            nowNanos + TIMEOUT_NANOS,
+                            2 << 20,
+                            List.of(outcomes::add)));
             queue.dispatch(4, nowNanos);
         }
         return outcomes;

@@ -31,7 +31,7 @@ class WriteQueueTest {
 
     private void submit(String key, boolean isDeferred, long deadlineNanos) {
         Command put = new Command.Put(Bytes.utf8(key), Bytes.utf8("v"), 0, false, false, false);
-        writeQueue.submit(put, isDeferred, deadlineNanos, COMMAND_MAX, outcomes::add);
+        writeQueue.submit(List.of(put), Bytes.EMPTY, isDeferred, deadlineNanos, COMMAND_MAX, List.of(outcomes::add));
     }
 
     private static List<String> keys(PendingBatch batch) {
@@ -125,7 +125,7 @@ class WriteQueueTest {
     }
 
     private boolean submitNow(Command command) {
-        return writeQueue.submit(command, false, 0, COMMAND_MAX, outcomes::add);
+        return writeQueue.submit(List.of(command), Bytes.EMPTY, false, 0, COMMAND_MAX, List.of(outcomes::add));
     }
 
     private void openBatchOf(int commands) {
@@ -260,7 +260,7 @@ class WriteQueueTest {
     @Test
     void aCommandTooLongIsRefusedAtOnce() {
         Command put = new Command.Put(Bytes.utf8("k"), Bytes.wrap(new byte[100]), 0, false, false, false);
-        writeQueue.submit(put, false, 10, 50, outcomes::add);
+        writeQueue.submit(List.of(put), Bytes.EMPTY, false, 10, 50, List.of(outcomes::add));
         assertThat(outcomes).containsExactly(new Outcome.Unavailable<>(Reason.TOO_LARGE, true));
     }
 

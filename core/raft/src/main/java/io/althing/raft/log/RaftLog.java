@@ -66,6 +66,10 @@ public final class RaftLog {
         require(this.window.endIndex() == lastIndex + 1, "the window must reach the end of the log");
     }
 
+    public SnapshotMetadata start() {
+        return start;
+    }
+
     public long startIndex() {
         return start.position().index();
     }
@@ -80,6 +84,10 @@ public final class RaftLog {
 
     public long commitIndex() {
         return commitIndex;
+    }
+
+    public long appliedIndex() {
+        return appliedIndex;
     }
 
     /// Returns the index up to which the log is durable on this member's own disk.

@@ -70,7 +70,7 @@ public final class MembershipRows {
         }
         try (var cursor = engine.scan(Column.META, new byte[] {REMOVED}, new byte[] {REMOVED + 1})) {
             while (cursor.next()) {
-                removed.add(idOf(cursor.key()));
+                removed.add(MetaRows.idOf(cursor.key()));
             }
         }
         return new MembershipState(members, removed, loadFeatureLevel(engine));
@@ -78,10 +78,6 @@ public final class MembershipRows {
 
     private static byte[] key(byte kind, long id) {
         return new ByteWriter(9).writeByte(kind).writeLong(id).toByteArray();
-    }
-
-    private static long idOf(byte[] key) {
-        return new ByteReader(key, 1, key.length).readLong();
     }
 
     private static byte[] encode(MemberRecord member) {
@@ -99,7 +95,7 @@ public final class MembershipRows {
     private static MemberRecord decode(byte[] key, byte[] row) {
         var in = new ByteReader(row);
         var member = new MemberRecord(
-                idOf(key),
+                MetaRows.idOf(key),
                 in.readText(),
                 CommandFields.readTexts(in),
                 CommandFields.readTexts(in),

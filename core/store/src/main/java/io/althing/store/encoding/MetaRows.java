@@ -150,7 +150,7 @@ public final class MetaRows {
         return new MemberAlarm(in.readLong(), kind);
     }
 
-    private static long idOf(byte[] key) {
+    static long idOf(byte[] key) {
         return new ByteReader(key, 1, key.length).readLong();
     }
 }

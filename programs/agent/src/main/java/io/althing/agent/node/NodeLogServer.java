@@ -1,5 +1,6 @@
 package io.althing.agent.node;
 
+import io.althing.agent.node.proxy.ProxiedConnections;
 import io.althing.agent.node.runtime.ContainerLogReader;
 import io.althing.agent.node.session.PodSession;
 import io.althing.feature.kubernetes.logs.LogCipher;
@@ -17,12 +18,10 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /// Serves container logs and sessions to the members, which authenticate with the node's log key.
 /// [LogCipher] describes the protocol.
@@ -79,21 +78,7 @@ final class NodeLogServer implements AutoCloseable {
     }
 
     void start(Logs logs, Sessions sessions) {
-        Thread.startVirtualThread(() -> {
-            while (!listener.isClosed()) {
-                try {
-                    Socket member = listener.accept();
-                    if (permits.tryAcquire()) {
-                        Thread.startVirtualThread(() -> serve(member, logs, sessions));
-                    } else {
-                        member.close();
-                    }
-                } catch (IOException _) {
-                    // The socket is closed, or the process has run out of file descriptors.
-                    LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
-                }
-            }
-        });
+        ProxiedConnections.accept(listener, permits, member -> serve(member, logs, sessions));
     }
 
     private void serve(Socket member, Logs logs, Sessions sessions) {

@@ -1,7 +1,6 @@
 package io.althing.cli.admin;
 
 import io.althing.cli.command.Argument;
-import io.althing.cli.command.Arguments;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommandGroup;
@@ -60,44 +59,28 @@ public final class MemberCommands {
     }
 
     private static final class Add extends ClusterCommand {
-        private String name = "";
-        private List<String> urls = List.of();
-        private boolean isLearner;
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.parameter("NAME", "its name", value -> name = value);
-            arguments
-                    .list(
-                            "--peer-urls",
-                            "URL,...",
-                            "its addresses for other members",
-                            String.class,
-                            value -> urls = value)
-                    .required(true)
-                    .splitRegex(",");
-            arguments.flag(
-                    "--learner",
-                    "keep it a learner until `member promote`, instead of until it has caught up",
-                    value -> isLearner = value);
-        }
+        private final Argument<String> name = parameter("NAME", "its name");
+        private final Argument<List<String>> urls =
+                requiredListOption("--peer-urls", "URL,...", "its addresses for other members");
+        private final Argument<Boolean> isLearner =
+                flag("--learner", "keep it a learner until `member promote`, instead of until it has caught up");
 
         @Override
         protected void execute(Althing althing) {
-            Membership.Added added = althing.membership().add(urls, isLearner).await();
+            Membership.Added added =
+                    althing.membership().add(urls.get(), isLearner.get()).await();
             long id = added.member().id();
             String cluster = added.all().stream()
-                    .flatMap(each ->
-                            each.peerUrls().stream().map(url -> (each.id() == id ? name : each.name()) + "=" + url))
+                    .flatMap(each -> each.peerUrls().stream()
+                            .map(url -> (each.id() == id ? name.get() : each.name()) + "=" + url))
                     .collect(Collectors.joining(","));
             commonOptions.print(
                     "member " + Long.toHexString(id) + " is added.\nStart it with an empty --data-dir and\n"
-                            + "  --name " + name + " --initial-cluster-state existing\n"
+                            + "  --name " + name.get() + " --initial-cluster-state existing\n"
                             + "  --initial-advertise-peer-urls "
                             + String.join(",", added.member().peerUrls()) + "\n  --initial-cluster " + cluster,
                     Json.of("id", Long.toHexString(id))
-                            .with("name", name)
+                            .with("name", name.get())
                             .with("peerUrls", added.member().peerUrls())
                             .with("initialCluster", cluster));
         }
@@ -121,27 +104,17 @@ public final class MemberCommands {
     }
 
     private static final class Update extends ClusterCommand {
-        private String member = "";
-        private List<String> urls = List.of();
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.parameter("ID|NAME", value -> member = value);
-            arguments
-                    .list("--peer-urls", "URL,...", "", String.class, value -> urls = value)
-                    .required(true)
-                    .splitRegex(",");
-        }
+        private final Argument<String> member = parameter("ID|NAME");
+        private final Argument<List<String>> urls = requiredListOption("--peer-urls", "URL,...", "");
 
         @Override
         protected void execute(Althing althing) {
-            ClusterMember meant = find(althing, member);
-            althing.membership().update(meant.id(), urls).await();
+            ClusterMember meant = find(althing, member.get());
+            althing.membership().update(meant.id(), urls.get()).await();
             String id = Long.toHexString(meant.id());
             commonOptions.print(
-                    "member " + id + " is reached at " + String.join(",", urls),
-                    Json.of("id", id).with("peerUrls", urls));
+                    "member " + id + " is reached at " + String.join(",", urls.get()),
+                    Json.of("id", id).with("peerUrls", urls.get()));
         }
     }
 

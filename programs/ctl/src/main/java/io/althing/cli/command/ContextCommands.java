@@ -15,19 +15,22 @@ import picocli.CommandLine;
 /// The `context` commands. A context saves the endpoints, user and certificates of a cluster under
 /// a name, so that they have to be entered only once.
 public final class ContextCommands {
-    private ContextCommands() {}
+    private final Terminal terminal;
+
+    private ContextCommands(Terminal terminal) {
+        this.terminal = terminal;
+    }
 
     public static CommandLine of(Terminal terminal) {
-        return CommandGroup.of(new ListContexts(terminal), new Use(terminal), new Set(terminal), new Delete(terminal));
+        return new ContextCommands(terminal).group();
+    }
+
+    private CommandLine group() {
+        return CommandGroup.of(new ListContexts(), new Use(), new Set(), new Delete());
     }
 
     /// The base class of the `context` commands. It reads and writes the file of contexts.
-    abstract static class FileCommand implements Callable<Integer>, HasArguments {
-        final Terminal terminal;
-
-        FileCommand(Terminal terminal) {
-            this.terminal = terminal;
-        }
+    private abstract class FileCommand implements Callable<Integer>, HasArguments {
 
         @Override
         public void declare(Arguments arguments) {
@@ -66,12 +69,8 @@ public final class ContextCommands {
         }
     }
 
-    private static final class ListContexts extends FileCommand {
+    private final class ListContexts extends FileCommand {
         private CommonOptions.Format format = CommonOptions.Format.HUMAN;
-
-        ListContexts(Terminal terminal) {
-            super(terminal);
-        }
 
         @Override
         public void declare(Arguments arguments) {
@@ -111,12 +110,8 @@ public final class ContextCommands {
         }
     }
 
-    private static final class Use extends FileCommand {
+    private final class Use extends FileCommand {
         private String name = "";
-
-        Use(Terminal terminal) {
-            super(terminal);
-        }
 
         @Override
         public void declare(Arguments arguments) {
@@ -134,7 +129,7 @@ public final class ContextCommands {
         }
     }
 
-    private static final class Set extends FileCommand {
+    private final class Set extends FileCommand {
         private String name = "";
         private @Nullable String endpoints;
         private @Nullable String user;
@@ -142,10 +137,6 @@ public final class ContextCommands {
         private @Nullable Path cert;
         private @Nullable Path key;
         private boolean isPasswordStored;
-
-        Set(Terminal terminal) {
-            super(terminal);
-        }
 
         @Override
         public void declare(Arguments arguments) {
@@ -210,13 +201,9 @@ public final class ContextCommands {
         }
     }
 
-    private static final class Delete extends FileCommand {
+    private final class Delete extends FileCommand {
         private String name = "";
         private final ConfirmOption confirmOption = new ConfirmOption();
-
-        Delete(Terminal terminal) {
-            super(terminal);
-        }
 
         @Override
         public void declare(Arguments arguments) {

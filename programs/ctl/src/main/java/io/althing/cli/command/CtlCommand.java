@@ -71,6 +71,14 @@ public abstract class CtlCommand implements Callable<Integer>, HasArguments {
                 (all, set) -> all.list(names, label, help, String.class, set).splitRegex(","));
     }
 
+    protected final Argument<List<String>> requiredListOption(String names, String label, String help) {
+        return add(
+                List.of(),
+                (all, set) -> all.list(names, label, help, String.class, set)
+                        .splitRegex(",")
+                        .required(true));
+    }
+
     protected final Argument<Map<String, String>> mapOption(String name, String label, String help) {
         return add(Map.of(), (all, set) -> all.map(name, label, help, set));
     }

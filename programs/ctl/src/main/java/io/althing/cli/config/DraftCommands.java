@@ -123,12 +123,7 @@ final class DraftCommands {
         }
 
         private Instant time() {
-            Instant time;
-            try {
-                time = InstantFormat.read(at.get(), Instant.now(), ZoneId.systemDefault());
-            } catch (IllegalArgumentException e) {
-                throw CommandFailure.misused(String.valueOf(e.getMessage()));
-            }
+            Instant time = InstantFormat.read(at.get(), Instant.now(), ZoneId.systemDefault());
             if (time.isBefore(Instant.now())) {
                 throw CommandFailure.misused("--at is in the past: " + InstantFormat.of(time));
             }

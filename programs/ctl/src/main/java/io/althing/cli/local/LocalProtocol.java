@@ -1,14 +1,10 @@
 package io.althing.cli.local;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.althing.api.mapping.PackagedFiles;
 import io.althing.cli.terminal.JsonInput;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -82,15 +78,11 @@ public record LocalProtocol(String label, List<Port> ports, List<String> flags) 
     }
 
     private static List<LocalProtocol> load() {
-        try (InputStream file = Objects.requireNonNull(LocalProtocol.class.getResourceAsStream("protocols.txt"))) {
-            return new String(file.readAllBytes(), StandardCharsets.UTF_8)
-                    .lines()
-                    .filter(line -> !line.startsWith("#"))
-                    .map(line -> parse(JsonInput.parse(line)))
-                    .toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return PackagedFiles.text(LocalProtocol.class, "protocols.txt")
+                .lines()
+                .filter(line -> !line.startsWith("#"))
+                .map(line -> parse(JsonInput.parse(line)))
+                .toList();
     }
 
     private static LocalProtocol parse(JsonNode line) {

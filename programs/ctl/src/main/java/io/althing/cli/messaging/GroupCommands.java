@@ -129,13 +129,7 @@ public final class GroupCommands {
             return switch (to.get()) {
                 case "first" -> Instant.EPOCH;
                 case "last" -> null;
-                default -> {
-                    try {
-                        yield InstantFormat.read(to.get(), Instant.now(), ZoneId.systemDefault());
-                    } catch (IllegalArgumentException e) {
-                        throw CommandFailure.misused(String.valueOf(e.getMessage()));
-                    }
-                }
+                default -> InstantFormat.read(to.get(), Instant.now(), ZoneId.systemDefault());
             };
         }
     }

@@ -1,9 +1,8 @@
 package io.althing.server.console;
 
+import io.althing.api.mapping.PackagedFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -86,13 +85,6 @@ final class ConsoleAssets {
     }
 
     private static byte[] read(String file) {
-        try (InputStream in = ConsoleAssets.class.getResourceAsStream(FOLDER + file)) {
-            if (in == null) {
-                throw new IllegalStateException("the program was built without " + file + " of its console");
-            }
-            return in.readAllBytes();
-        } catch (IOException e) {
-            throw new UncheckedIOException(file + " of the console cannot be read", e);
-        }
+        return PackagedFiles.bytes(ConsoleAssets.class, FOLDER + file);
     }
 }

@@ -9,7 +9,6 @@ import io.althing.server.tls.ClientTls;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoopGroup;
 import io.netty.handler.codec.http.HttpServerCodec;
 import java.io.IOException;
@@ -42,26 +41,23 @@ final class MetricsListener implements AutoCloseable {
         ChannelFuture bound = new ServerBootstrap()
                 .group(loops)
                 .channel(NettyChannels.serverChannelType(address))
-                .childHandler(new ChannelInitializer<Channel>() {
-                    @Override
-                    protected void initChannel(Channel accepted) {
-                        if (!connectionLimits.admit(accepted)) {
-                            Channels.close(accepted);
-                            return;
-                        }
-                        if (tls != null) {
-                            accepted.pipeline().addLast(tls.handshakeHandler());
-                        }
-                        var handler = new HttpHandler(services, CertificateUser.NONE, () -> false);
-                        HttpPipeline.handlers(
-                                        accepted,
-                                        new HttpServerCodec(),
-                                        new RequestAggregator(BODY_BYTES_MAX, ""),
-                                        httpRules,
-                                        handler)
-                                .forEach(accepted.pipeline()::addLast);
+                .childHandler(NettyChannels.initializer(accepted -> {
+                    if (!connectionLimits.admit(accepted)) {
+                        Channels.close(accepted);
+                        return;
                     }
-                })
+                    if (tls != null) {
+                        accepted.pipeline().addLast(tls.handshakeHandler());
+                    }
+                    var handler = new HttpHandler(services, CertificateUser.NONE, () -> false);
+                    HttpPipeline.handlers(
+                                    accepted,
+                                    new HttpServerCodec(),
+                                    new RequestAggregator(BODY_BYTES_MAX, ""),
+                                    httpRules,
+                                    handler)
+                            .forEach(accepted.pipeline()::addLast);
+                }))
                 .bind(address)
                 .awaitUninterruptibly();
         if (!bound.isSuccess()) {

@@ -22,7 +22,6 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.epoll.Epoll;
@@ -107,16 +106,11 @@ final class ProtocolListener {
                                 .group(loops)
                                 .channel(Epoll.isAvailable() ? EpollDatagramChannel.class : NioDatagramChannel.class)
                                 .option(ChannelOption.AUTO_READ, false)
-                                .handler(new ChannelInitializer<Channel>() {
-                                    @Override
-                                    protected void initChannel(Channel channel) {
-                                        channel.pipeline()
-                                                .addLast(
-                                                        ScopeHandler.ofDatagrams(running.name() + " datagram"),
-                                                        counts.requestCounter(),
-                                                        endpoint.handlers().get());
-                                    }
-                                })
+                                .handler(NettyChannels.initializer(channel -> channel.pipeline()
+                                        .addLast(
+                                                ScopeHandler.ofDatagrams(running.name() + " datagram"),
+                                                counts.requestCounter(),
+                                                endpoint.handlers().get())))
                                 .bind(NettyChannels.resolve(url.address()))));
             }
         }
@@ -193,19 +187,16 @@ final class ProtocolListener {
                         .channel(NettyChannels.serverChannelType(address))
                         .option(ChannelOption.AUTO_READ, false)
                         .childOption(ChannelOption.TCP_NODELAY, true)
-                        .childHandler(new ChannelInitializer<Channel>() {
-                            @Override
-                            protected void initChannel(Channel channel) {
-                                if (!connectionLimits.admit(channel)) {
-                                    Channels.close(channel);
-                                    return;
-                                }
-                                accepted.add(channel);
-                                ClientMeter meter = protocols.userMeters().connect();
-                                protocols.traffic().connect(channel, meter).uses(counts);
-                                begin(channel, url, endpoint, meter, running.protocol());
+                        .childHandler(NettyChannels.initializer(channel -> {
+                            if (!connectionLimits.admit(channel)) {
+                                Channels.close(channel);
+                                return;
                             }
-                        })
+                            accepted.add(channel);
+                            ClientMeter meter = protocols.userMeters().connect();
+                            protocols.traffic().connect(channel, meter).uses(counts);
+                            begin(channel, url, endpoint, meter, running.protocol());
+                        }))
                         .bind(address));
     }
 

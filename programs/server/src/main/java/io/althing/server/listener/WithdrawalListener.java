@@ -14,7 +14,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -87,12 +86,7 @@ public final class WithdrawalListener implements AutoCloseable {
             ChannelFuture bound = new ServerBootstrap()
                     .group(loops)
                     .channel(NettyChannels.serverChannelType(address))
-                    .childHandler(new ChannelInitializer<Channel>() {
-                        @Override
-                        protected void initChannel(Channel accepted) {
-                            accept(accepted, shown);
-                        }
-                    })
+                    .childHandler(NettyChannels.initializer(accepted -> accept(accepted, shown)))
                     .bind(address)
                     .awaitUninterruptibly();
             if (!bound.isSuccess()) {

@@ -2,9 +2,11 @@ package io.althing.server.listener;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.platform.endpoint.CertificateUser;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.scope.ScopeMemory;
 import io.althing.platform.scope.WorkScope;
+import io.althing.platform.usage.ClientMeter;
 import io.althing.store.memory.HeapShare;
 import io.althing.store.memory.MemoryPool;
 import io.althing.store.memory.MemoryPools;
@@ -34,7 +36,7 @@ class RouteExchangeTest {
         return new RouteExchange(
                 channel.pipeline().firstContext(),
                 new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, method, "/lines/a"),
-                new ClientConnection("127.0.0.1", ""),
+                new ClientConnection("127.0.0.1", new CertificateUser("", 0), ClientMeter.NONE),
                 memory);
     }
 

@@ -58,11 +58,7 @@ final class Planner implements GraphWalk.Visitor<String> {
     /// The objects that a destroy plan covers.
     private final Set<ObjectAddress> doomed = new HashSet<>();
 
-    Planner(StackContext context, PlanOptions options, JournaledState basis) {
-        this(context, options, basis, Evaluation.Stage.PLAN);
-    }
-
-    private Planner(StackContext context, PlanOptions options, JournaledState basis, Evaluation.Stage stage) {
+    Planner(StackContext context, PlanOptions options, JournaledState basis, Evaluation.Stage stage) {
         this.context = context;
         this.options = options;
         this.basis = basis;

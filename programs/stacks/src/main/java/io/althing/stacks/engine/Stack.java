@@ -70,8 +70,7 @@ public final class Stack implements AutoCloseable {
         this.backend = backend;
     }
 
-    /// Opens a stack like [#open(StackOptions, StackBackend)], with a client for Althing's built-in
-    /// provider.
+    /// Loads and validates the configuration, and starts the processes of its providers.
     ///
     /// @param client the client that the built-in provider uses if its `provider` block has no
     ///     settings
@@ -175,7 +174,7 @@ public final class Stack implements AutoCloseable {
             throw new StackException("the stack has no state in the cluster, but " + local + " has one; upload it with"
                     + " `ctl state push`, or remove it");
         }
-        Plan plan = new Planner(context, what, basis).plan();
+        Plan plan = new Planner(context, what, basis, Evaluation.Stage.PLAN).plan();
         // Refuse a plan whose steps have no order now, and not after its approval.
         var _ = new ApplyGraph(context, plan);
         return plan;

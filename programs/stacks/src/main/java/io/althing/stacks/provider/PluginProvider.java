@@ -30,7 +30,6 @@ import tfplugin6.Tfplugin6.PlanResourceChange;
 import tfplugin6.Tfplugin6.RawState;
 import tfplugin6.Tfplugin6.ReadDataSource;
 import tfplugin6.Tfplugin6.ReadResource;
-import tfplugin6.Tfplugin6.StopProvider;
 import tfplugin6.Tfplugin6.UpgradeResourceState;
 import tfplugin6.Tfplugin6.ValidateDataResourceConfig;
 import tfplugin6.Tfplugin6.ValidateProviderConfig;
@@ -231,18 +230,6 @@ public final class PluginProvider implements Provider {
         var answer = channel.call(ProviderGrpc.getReadDataSourceMethod(), request.build(), timeouts.call());
         check(answer.getDiagnosticsList());
         return WireValues.decode(answer.getState(), object);
-    }
-
-    @Override
-    public void stop() {
-        try {
-            channel.call(
-                    ProviderGrpc.getStopProviderMethod(),
-                    StopProvider.Request.getDefaultInstance(),
-                    Duration.ofSeconds(5));
-        } catch (ProviderException e) {
-            warnings.accept(String.valueOf(e.getMessage()));
-        }
     }
 
     @Override

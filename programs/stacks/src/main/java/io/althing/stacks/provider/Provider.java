@@ -7,7 +7,7 @@ import java.util.List;
 /// A Terraform provider, which reads and changes resources. All methods block and are thread-safe.
 ///
 /// Each configuration and state has the [BlockSchema#type] of its schema. Sensitive marks on
-/// arguments are ignored, and results have no marks. Every method except [#stop] and [#close]
+/// arguments are ignored, and results have no marks. Every method except [#close]
 /// throws [ProviderException] if the provider reports an error, crashes or times out.
 public interface Provider extends AutoCloseable {
     /// A resource as it is stored in the state.
@@ -65,9 +65,6 @@ public interface Provider extends AutoCloseable {
 
     /// Reads a data source.
     Value readDataSource(String type, Value configuration);
-
-    /// Asks the provider to cancel its running calls.
-    default void stop() {}
 
     /// Releases the provider, and ends its process if it has one.
     @Override

@@ -2,6 +2,7 @@ package io.althing.protocol.etcd;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Empty;
+import com.google.protobuf.Message;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.platform.authentication.AccessTokens;
@@ -9,7 +10,6 @@ import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.authentication.PasswordHasher;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestErrors;
-import io.althing.platform.error.RequestException;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.protocol.etcd.message.EtcdErrors;
 import io.althing.protocol.etcd.message.EtcdPermissions;
@@ -59,7 +59,6 @@ import io.etcd.jetcd.api.AuthUserRevokeRoleRequest;
 import io.etcd.jetcd.api.AuthUserRevokeRoleResponse;
 import io.etcd.jetcd.api.AuthenticateRequest;
 import io.etcd.jetcd.api.AuthenticateResponse;
-import io.etcd.jetcd.api.ResponseHeader;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.StreamObserver;
 import java.util.function.Function;
@@ -86,40 +85,40 @@ final class AuthService extends AuthGrpc.AuthImplBase {
         return NewerMethods.unary(bindService(), "AuthStatus", this::authStatus);
     }
 
-    private <A> void change(StreamObserver<A> call, AuthChange command, Function<ResponseHeader, A> response) {
+    private <A extends Message> void change(StreamObserver<A> call, AuthChange command, A response) {
         change(call, AuthenticationInterceptor.currentCaller(), command, response);
     }
 
-    private <A> void change(
-            StreamObserver<A> call, Caller caller, AuthChange command, Function<ResponseHeader, A> response) {
+    private <A extends Message> void change(StreamObserver<A> call, Caller caller, AuthChange command, A response) {
         var respond = UnaryResponses.respondWith(
-                call, CommandResult.Done.class, done -> response.apply(responses.header(done.revision())));
+                call, CommandResult.Done.class, done -> withHeader(response, done.revision()));
         member.write(command.onBehalfOf(caller), outcome -> {
             if (outcome instanceof Outcome.Answered<CommandResult>(CommandResult.Failed(var _, var failure))
                     && failure == Failure.PERMISSION_DENIED
                     && TeamDelegation.explain(member.store().auth(), caller, command) instanceof String reason) {
-                call.onError(
-                        new RequestException(ErrorKind.PERMISSION_DENIED, "althing: permission denied: " + reason));
+                call.onError(ErrorKind.PERMISSION_DENIED.because("althing: permission denied: " + reason));
             } else {
                 respond.accept(outcome);
             }
         });
     }
 
+    /// Returns a copy of an empty response with its header, which is all that a change returns.
+    @SuppressWarnings("unchecked") // The builder makes messages of the same type.
+    private <A extends Message> A withHeader(A response, long revision) {
+        var field = response.getDescriptorForType().findFieldByName("header");
+        return (A)
+                response.toBuilder().setField(field, responses.header(revision)).build();
+    }
+
     @Override
     public void authEnable(AuthEnableRequest request, StreamObserver<AuthEnableResponse> call) {
-        change(
-                call,
-                logins.enable(),
-                header -> AuthEnableResponse.newBuilder().setHeader(header).build());
+        change(call, logins.enable(), AuthEnableResponse.getDefaultInstance());
     }
 
     @Override
     public void authDisable(AuthDisableRequest request, StreamObserver<AuthDisableResponse> call) {
-        change(
-                call,
-                new AuthChange.Disable(),
-                header -> AuthDisableResponse.newBuilder().setHeader(header).build());
+        change(call, new AuthChange.Disable(), AuthDisableResponse.getDefaultInstance());
     }
 
     private void authStatus(Empty request, StreamObserver<Empty> call) {
@@ -140,8 +139,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
         UnaryResponses.checked(call, () -> {
             requireAdministrator();
             requireUser(request.getName());
-            Function<ResponseHeader, AuthUserAddResponse> response =
-                    header -> AuthUserAddResponse.newBuilder().setHeader(header).build();
+            var response = AuthUserAddResponse.getDefaultInstance();
             if (NewerFields.hasNoPassword(request)) {
                 change(call, new AuthChange.AddUser(request.getName(), ""), response);
             } else {
@@ -166,9 +164,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
                     request.getPassword(),
                     NewerFields.hashedPassword(request),
                     hash -> new AuthChange.ChangePassword(request.getName(), hash),
-                    header -> AuthUserChangePasswordResponse.newBuilder()
-                            .setHeader(header)
-                            .build());
+                    AuthUserChangePasswordResponse.getDefaultInstance());
         });
     }
 
@@ -176,12 +172,12 @@ final class AuthService extends AuthGrpc.AuthImplBase {
     /// client sent a hash.
     ///
     /// @param clientHash the bcrypt hash that the client sent, or an empty string if it sent none
-    private <A> void withHash(
+    private <A extends Message> void withHash(
             StreamObserver<A> call,
             String password,
             String clientHash,
             Function<String, AuthChange> command,
-            Function<ResponseHeader, A> response) {
+            A response) {
         Caller caller = AuthenticationInterceptor.currentCaller();
         if (!clientHash.isEmpty()) {
             if (!PasswordHasher.isHash(clientHash)) {
@@ -246,10 +242,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
 
     @Override
     public void userDelete(AuthUserDeleteRequest request, StreamObserver<AuthUserDeleteResponse> call) {
-        change(
-                call,
-                new AuthChange.DeleteUser(request.getName()),
-                header -> AuthUserDeleteResponse.newBuilder().setHeader(header).build());
+        change(call, new AuthChange.DeleteUser(request.getName()), AuthUserDeleteResponse.getDefaultInstance());
     }
 
     @Override
@@ -257,8 +250,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
         change(
                 call,
                 new AuthChange.GrantRole(request.getUser(), request.getRole()),
-                header ->
-                        AuthUserGrantRoleResponse.newBuilder().setHeader(header).build());
+                AuthUserGrantRoleResponse.getDefaultInstance());
     }
 
     @Override
@@ -266,9 +258,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
         change(
                 call,
                 new AuthChange.RevokeRole(request.getName(), request.getRole()),
-                header -> AuthUserRevokeRoleResponse.newBuilder()
-                        .setHeader(header)
-                        .build());
+                AuthUserRevokeRoleResponse.getDefaultInstance());
     }
 
     @Override
@@ -278,10 +268,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
             if (request.getName().isEmpty()) {
                 throw EtcdErrors.emptyRole();
             }
-            change(
-                    call,
-                    new AuthChange.AddRole(request.getName()),
-                    header -> AuthRoleAddResponse.newBuilder().setHeader(header).build());
+            change(call, new AuthChange.AddRole(request.getName()), AuthRoleAddResponse.getDefaultInstance());
         });
     }
 
@@ -325,10 +312,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
 
     @Override
     public void roleDelete(AuthRoleDeleteRequest request, StreamObserver<AuthRoleDeleteResponse> call) {
-        change(
-                call,
-                new AuthChange.DeleteRole(request.getRole()),
-                header -> AuthRoleDeleteResponse.newBuilder().setHeader(header).build());
+        change(call, new AuthChange.DeleteRole(request.getRole()), AuthRoleDeleteResponse.getDefaultInstance());
     }
 
     @Override
@@ -343,9 +327,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
             change(
                     call,
                     new AuthChange.GrantPermission(request.getName(), rangePermission),
-                    header -> AuthRoleGrantPermissionResponse.newBuilder()
-                            .setHeader(header)
-                            .build());
+                    AuthRoleGrantPermissionResponse.getDefaultInstance());
         });
     }
 
@@ -356,9 +338,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
         change(
                 call,
                 new AuthChange.RevokePermission(request.getRole(), EtcdRequests.range(key, request.getRangeEnd())),
-                header -> AuthRoleRevokePermissionResponse.newBuilder()
-                        .setHeader(header)
-                        .build());
+                AuthRoleRevokePermissionResponse.getDefaultInstance());
     }
 
     /// Throws unless the caller is root or administers a team. Call this before validating a

@@ -7,7 +7,6 @@ import io.althing.node.Outcome;
 import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestErrors;
-import io.althing.platform.error.RequestException;
 import io.althing.platform.grpc.ByteStrings;
 import io.althing.platform.grpc.LeaseRules;
 import io.althing.platform.grpc.UnaryResponses;
@@ -53,8 +52,7 @@ public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
         UnaryResponses.checked(call, () -> {
             Caller caller = AuthenticationInterceptor.currentCaller();
             if (request.getID() != 0 && member.store().authorizer().isInTeam(caller)) {
-                throw new RequestException(
-                        ErrorKind.INVALID_ARGUMENT,
+                throw ErrorKind.INVALID_ARGUMENT.because(
                         "althing: a user of a team cannot choose the ID of a lease, because another team"
                                 + " could need it: send the ID 0, and use the ID of the response");
             }

@@ -62,7 +62,8 @@ final class NacosProtocol implements Protocol {
 
     @Override
     public List<GrpcEndpoint> grpcEndpoints() {
-        return List.of(new GrpcEndpoint(NacosProtocolModule.GRPC_LISTEN_URLS, services.definitions(), connections));
+        return List.of(
+                new GrpcEndpoint(NacosProtocolModule.GRPC_LISTEN_URLS, services.definitions(), connections, false));
     }
 
     @Override

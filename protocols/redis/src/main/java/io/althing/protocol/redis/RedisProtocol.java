@@ -1,5 +1,6 @@
 package io.althing.protocol.redis;
 
+import io.althing.node.transport.NettyChannels;
 import io.althing.platform.Protocol;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.TcpEndpoint;
@@ -8,9 +9,7 @@ import io.althing.platform.permission.RouteAccess;
 import io.althing.protocol.redis.connection.RedisConnection;
 import io.althing.protocol.redis.connection.RedisEnvironment;
 import io.althing.protocol.redis.wire.RespDecoder;
-import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
-import io.netty.channel.ChannelInitializer;
 import java.util.List;
 import java.util.Map;
 
@@ -22,12 +21,10 @@ record RedisProtocol(RedisEnvironment environment) implements Protocol {
     }
 
     private List<ChannelHandler> handlers(ClientConnection client) {
-        return List.of(new RespDecoder(), new ChannelInitializer<Channel>() {
-            @Override
-            protected void initChannel(Channel channel) {
-                channel.pipeline().addLast(new RedisConnection(environment, client, channel));
-            }
-        });
+        return List.of(
+                new RespDecoder(),
+                NettyChannels.initializer(
+                        channel -> channel.pipeline().addLast(new RedisConnection(environment, client, channel))));
     }
 
     @Override

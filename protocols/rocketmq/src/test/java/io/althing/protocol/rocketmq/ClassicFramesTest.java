@@ -3,8 +3,10 @@ package io.althing.protocol.rocketmq;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.feature.messaging.state.model.Position;
+import io.althing.platform.endpoint.CertificateUser;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.ScopeHandler;
+import io.althing.platform.usage.ClientMeter;
 import io.althing.protocol.rocketmq.remoting.PhysicalOffset;
 import io.althing.protocol.rocketmq.remoting.RemotingCodec;
 import io.althing.protocol.rocketmq.remoting.RemotingFrame;
@@ -68,7 +70,7 @@ class ClassicFramesTest {
                                 .tcpEndpoints()
                                 .getFirst()
                                 .handlers()
-                                .apply(new ClientConnection("127.0.0.1", ""))
+                                .apply(new ClientConnection("127.0.0.1", new CertificateUser("", 0), ClientMeter.NONE))
                                 .forEach(channel.pipeline()::addLast);
                     }
                 })

@@ -2,6 +2,7 @@ package io.althing.protocol.seata;
 
 import io.althing.feature.registry.service.OwnServices;
 import io.althing.feature.transactions.service.ParticipantCallers;
+import io.althing.node.transport.NettyChannels;
 import io.althing.platform.Protocol;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.controller.MemberControllers;
@@ -18,9 +19,7 @@ import io.althing.protocol.seata.discovery.CoordinatorRegistration;
 import io.althing.protocol.seata.transaction.BranchTarget;
 import io.althing.protocol.seata.wire.SeataFrameDecoder;
 import io.althing.store.data.Limit;
-import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
-import io.netty.channel.ChannelInitializer;
 import io.netty.handler.timeout.IdleStateHandler;
 import java.util.List;
 import java.util.Map;
@@ -77,12 +76,8 @@ final class SeataProtocol implements Protocol {
         return List.of(
                 new IdleStateHandler(IDLE_SECONDS_MAX, 0, 0),
                 new SeataFrameDecoder(),
-                new ChannelInitializer<Channel>() {
-                    @Override
-                    protected void initChannel(Channel channel) {
-                        channel.pipeline().addLast(new ClientConnectionHandler(environment, client, channel));
-                    }
-                });
+                NettyChannels.initializer(channel ->
+                        channel.pipeline().addLast(new ClientConnectionHandler(environment, client, channel))));
     }
 
     @Override

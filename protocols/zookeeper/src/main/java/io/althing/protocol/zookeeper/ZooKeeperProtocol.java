@@ -3,6 +3,7 @@ package io.althing.protocol.zookeeper;
 import io.althing.feature.zookeeper.state.ZnodeTree;
 import io.althing.feature.zookeeper.state.ZooKeeperModule;
 import io.althing.node.Member;
+import io.althing.node.transport.NettyChannels;
 import io.althing.platform.Protocol;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.TokenCallers;
@@ -17,9 +18,7 @@ import io.althing.protocol.zookeeper.connection.ConnectionEnvironment;
 import io.althing.protocol.zookeeper.connection.ConnectionOptions;
 import io.althing.protocol.zookeeper.wire.FrameDecoder;
 import io.althing.protocol.zookeeper.wire.OpCodeAccess;
-import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
-import io.netty.channel.ChannelInitializer;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import java.time.Duration;
 import java.util.List;
@@ -67,12 +66,7 @@ final class ZooKeeperProtocol implements Protocol {
         return List.of(
                 new FlushConsolidationHandler(RESPONSES_PER_FLUSH, true),
                 new FrameDecoder(options.frameBytesMax()),
-                new ChannelInitializer<Channel>() {
-                    @Override
-                    protected void initChannel(Channel channel) {
-                        environment.open(channel, client);
-                    }
-                });
+                NettyChannels.initializer(channel -> environment.open(channel, client)));
     }
 
     @Override

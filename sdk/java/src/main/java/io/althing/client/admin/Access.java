@@ -57,7 +57,7 @@ public final class Access {
         });
     }
 
-    private static long number(UnknownFieldSet fields, int field) {
+    static long number(UnknownFieldSet fields, int field) {
         List<Long> values = fields.getField(field).getVarintList();
         return values.isEmpty() ? 0 : values.get(values.size() - 1);
     }

@@ -1,6 +1,5 @@
 package io.althing.client.admin;
 
-import com.google.protobuf.UnknownFieldSet;
 import io.althing.api.v1.ActivityGrpc;
 import io.althing.api.v1.LookActivityRequest;
 import io.althing.client.rpc.Answer;
@@ -53,13 +52,8 @@ public final class Maintenance {
                 wire.getRaftAppliedIndex(),
                 wire.getDbSize(),
                 wire.getDbSizeInUse(),
-                number(wire.getUnknownFields(), QUOTA_FIELD),
+                Access.number(wire.getUnknownFields(), QUOTA_FIELD),
                 wire.getErrorsList());
-    }
-
-    private static long number(UnknownFieldSet fields, int field) {
-        List<Long> values = fields.getField(field).getVarintList();
-        return values.isEmpty() ? 0 : values.get(values.size() - 1);
     }
 
     /// Returns the member's slow requests, its most requested keys, and each user's resource usage.

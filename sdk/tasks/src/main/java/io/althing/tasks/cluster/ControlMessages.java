@@ -1,5 +1,6 @@
 package io.althing.tasks.cluster;
 
+import io.althing.api.mapping.Mapping;
 import io.althing.api.v1.ActorDefinition;
 import io.althing.api.v1.PlacementDefinition;
 import io.althing.api.v1.ResourceBundle;
@@ -12,6 +13,8 @@ import io.althing.api.v1.TaskPlacementGroup;
 import io.althing.api.v1.TaskReport;
 import io.althing.api.v1.TaskView;
 import io.althing.tasks.control.ControlView;
+import io.althing.tasks.control.ControlView.ActorSpec;
+import io.althing.tasks.control.ControlView.Node;
 import io.althing.tasks.control.ProcessReport;
 
 /// Converts between the runtime's records and the messages of `tasks.proto`.
@@ -22,40 +25,29 @@ final class ControlMessages {
 
     private static final int HOLDERS_MAX = 20;
 
+    private static final Mapping<TaskNode, Node> NODE = Mapping.of(TaskNode.class, Node.class);
+    private static final Mapping<Node, TaskNode> NODE_MESSAGE = Mapping.of(Node.class, TaskNode.class);
+    private static final Mapping<ActorSpec, ActorDefinition> DEFINITION =
+            Mapping.of(ActorSpec.class, ActorDefinition.class).inline("demand").omit("pool");
+    private static final Mapping<ActorDefinition, ActorSpec> SPEC = Mapping.of(ActorDefinition.class, ActorSpec.class)
+            .compute("demand", Mapping.of(ActorDefinition.class, ControlView.Demand.class));
+    private static final Mapping<TaskActor, ControlView.Actor> ACTOR = Mapping.of(
+                    TaskActor.class, ControlView.Actor.class)
+            .copy("spec", "definition")
+            .using(SPEC);
+
     private ControlMessages() {}
 
     static String cut(String text, int charsMax) {
         return text.length() <= charsMax ? text : text.substring(0, charsMax - 3) + "...";
     }
 
-    static TaskNode of(ControlView.Node node) {
-        return TaskNode.newBuilder()
-                .setId(node.id())
-                .setName(node.name())
-                .setAddress(node.address())
-                .setDirectory(node.directory())
-                .putAllResources(node.resources())
-                .putAllLabels(node.labels())
-                .build();
+    static TaskNode of(Node node) {
+        return NODE_MESSAGE.apply(node);
     }
 
-    static ActorDefinition of(ControlView.ActorSpec spec) {
-        return ActorDefinition.newBuilder()
-                .setId(spec.id())
-                .setJob(spec.job())
-                .setNamespace(spec.namespace())
-                .setName(spec.name())
-                .setClassName(spec.className())
-                .setDetached(spec.detached())
-                .setOwner(spec.owner())
-                .setPreferredNode(spec.preferredNode())
-                .putAllResources(spec.demand().resources())
-                .setGroup(spec.demand().group())
-                .setBundle(spec.demand().bundle())
-                .setMaxRestarts(spec.maxRestarts())
-                .setMaxTaskRetries(spec.maxTaskRetries())
-                .setMaxPendingCalls(spec.maxPendingCalls())
-                .build();
+    static ActorDefinition of(ActorSpec spec) {
+        return DEFINITION.apply(spec);
     }
 
     static PlacementDefinition of(ControlView.GroupSpec spec) {
@@ -106,51 +98,15 @@ final class ControlMessages {
     static ControlView view(TaskView view) {
         return new ControlView(
                 view.getRevision(),
-                view.getNodesList().stream().map(ControlMessages::node).toList(),
+                NODE.applyAll(view.getNodesList()),
                 view.getJobsList().stream().map(ControlMessages::job).toList(),
-                view.getActorsList().stream().map(ControlMessages::actor).toList(),
+                ACTOR.applyAll(view.getActorsList()),
                 view.getGroupsList().stream().map(ControlMessages::group).toList());
-    }
-
-    private static ControlView.Node node(TaskNode node) {
-        return new ControlView.Node(
-                node.getId(),
-                node.getName(),
-                node.getAddress(),
-                node.getDirectory(),
-                node.getResourcesMap(),
-                node.getLabelsMap());
     }
 
     static ControlView.Job job(TaskJob job) {
         return new ControlView.Job(
                 job.getId(), job.getNamespace(), job.getCodePathList(), job.getSettingsMap(), job.getEnded());
-    }
-
-    private static ControlView.Actor actor(TaskActor actor) {
-        ActorDefinition wanted = actor.getDefinition();
-        var spec = new ControlView.ActorSpec(
-                wanted.getId(),
-                wanted.getJob(),
-                wanted.getNamespace(),
-                wanted.getName(),
-                wanted.getClassName(),
-                wanted.getDetached(),
-                wanted.getOwner(),
-                wanted.getPreferredNode(),
-                new ControlView.Demand(wanted.getResourcesMap(), wanted.getGroup(), wanted.getBundle()),
-                wanted.getMaxRestarts(),
-                wanted.getMaxTaskRetries(),
-                wanted.getMaxPendingCalls());
-        return new ControlView.Actor(
-                spec,
-                ControlView.Phase.valueOf(actor.getPhase().name()),
-                actor.getIncarnation(),
-                actor.getRestarts(),
-                actor.getNode(),
-                actor.getBundle(),
-                actor.getAddress(),
-                actor.getReason());
     }
 
     private static ControlView.Group group(TaskPlacementGroup group) {

@@ -149,11 +149,7 @@ final class MemberProxy implements AutoCloseable {
 
     private void drop(Socket socket) {
         sockets.remove(socket);
-        try {
-            socket.close();
-        } catch (IOException _) {
-            // Ignore the error, because the socket counts as closed anyway.
-        }
+        SiteLink.drop(socket);
     }
 
     @Override

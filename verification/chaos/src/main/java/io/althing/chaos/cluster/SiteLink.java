@@ -63,7 +63,7 @@ public final class SiteLink implements AutoCloseable {
         }
     }
 
-    private static void drop(Socket socket) {
+    static void drop(Socket socket) {
         try {
             socket.close();
         } catch (IOException _) {

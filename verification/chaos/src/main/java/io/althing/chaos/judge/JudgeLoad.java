@@ -167,11 +167,6 @@ public final class JudgeLoad implements ClientLoad {
     }
 
     @Override
-    public long checkedEvents() {
-        return 0;
-    }
-
-    @Override
     public List<Statistic> figures() {
         List<Statistic> figures = new ArrayList<>(List.of(Statistic.of("operations", operations())));
         for (int i = 0; i < (isEtcd ? COUNTED.size() : COUNTED_FOR_ALL); i++) {

@@ -190,11 +190,6 @@ public final class KeyTransactionLoad implements ClientLoad {
     }
 
     @Override
-    public long checkedEvents() {
-        return 0;
-    }
-
-    @Override
     public List<Statistic> figures() {
         return Stream.concat(
                         endings.entrySet().stream().map(each -> Statistic.of(each.getKey(), each.getValue())),

@@ -29,7 +29,9 @@ public interface ClientLoad extends AutoCloseable {
 
     /// Returns the number of checks that were made while the clients worked, in addition to those
     /// of the histories.
-    long checkedEvents();
+    default long checkedEvents() {
+        return 0;
+    }
 
     /// Returns the statistics of all checked histories, for the report.
     List<Statistic> figures();

@@ -135,11 +135,6 @@ public final class LockLoad implements ClientLoad {
     }
 
     @Override
-    public long checkedEvents() {
-        return 0;
-    }
-
-    @Override
     public List<Statistic> figures() {
         return lockStatistics.figures(lockLogCheck, lockClientReports, isFenced);
     }

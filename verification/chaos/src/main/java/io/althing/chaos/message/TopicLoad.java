@@ -140,11 +140,6 @@ public final class TopicLoad implements ClientLoad {
     }
 
     @Override
-    public long checkedEvents() {
-        return 0;
-    }
-
-    @Override
     public List<Statistic> figures() {
         return List.of(
                 Statistic.of("messages acknowledged", acknowledged.get()),

@@ -24,7 +24,7 @@ final class LockScenario {
     LockScenario() {
         for (long session = 1; session <= 3; session++) {
             apply(Command.GrantLease.ofSeconds(session, 10));
-            send(new CoordinationRequest.DescribeSession(session, 0, "pid 1"));
+            send(new CoordinationRequest.DescribeSession(session, 0, "pid 1", "", null));
         }
     }
 

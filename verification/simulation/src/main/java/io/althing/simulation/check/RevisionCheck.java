@@ -28,10 +28,6 @@ public final class RevisionCheck {
     private long lastRevision;
     private long checked;
 
-    public RevisionCheck(SortedMap<Long, List<KeyEvent>> history, List<RecordedCall> recordedCalls) {
-        this(history, recordedCalls, 1);
-    }
-
     /// Creates a check for a history that starts after a given revision.
     ///
     /// @param since the revision just before the history starts; no keys existed at that revision

@@ -224,7 +224,8 @@ public final class SimMember {
                         scheduler.randomness().of("controllers of " + feature.name() + " at " + id, lives),
                         process.executor(2_000_000),
                         type -> Objects.requireNonNull(provided(type), () -> "no workload provides " + type),
-                        this::failRun);
+                        this::failRun,
+                        null);
                 ControllerGroup.start(
                         environment,
                         feature.controllers().stream().map(passTimes::observe).toList());

@@ -30,14 +30,10 @@ public final class SimulationCommand {
     private final PrintStream out;
     private final Function<Path, PatchCompiler> compilers;
 
-    public SimulationCommand(PrintStream out) {
-        this(out, PatchCompiler::new);
-    }
-
     /// Creates the command.
     ///
     /// @param compilers creates a patch compiler, given the root of the source tree
-    SimulationCommand(PrintStream out, Function<Path, PatchCompiler> compilers) {
+    public SimulationCommand(PrintStream out, Function<Path, PatchCompiler> compilers) {
         this.out = out;
         this.compilers = compilers;
     }

@@ -85,7 +85,8 @@ class TransactionWorkloadTest implements TransactionMembers, SimProcess.ExitHand
                 random,
                 Runnable::run,
                 type -> type.isInstance(caller) ? caller : CoordinatorSettings.DEFAULT,
-                (_, defect) -> scheduler.after(0, () -> failed(defect)));
+                (_, defect) -> scheduler.after(0, () -> failed(defect)),
+                null);
         ControllerGroup.start(environment, new TransactionsFeature().controllers());
     }
 

@@ -20,9 +20,6 @@ import java.util.List;
 
 /// The keys that Consul's clients see, as the target of a migration from Consul.
 public final class ConsulKeysTarget implements MigrationTarget {
-    private static ConsulView view(StoreView store) {
-        return new ConsulView(store.keys(ConsulModule.NUMBER));
-    }
 
     @Override
     public String kind() {
@@ -52,7 +49,7 @@ public final class ConsulKeysTarget implements MigrationTarget {
     @Override
     public MigrationItem read(StoreView store, MigrationScope scope, ByteString name) {
         var item = MigrationItem.newBuilder().setName(name);
-        KvEntry entry = view(store).entry(name.toStringUtf8());
+        KvEntry entry = ConsulView.of(store).entry(name.toStringUtf8());
         if (entry == null) {
             return item.setAbsent(true).build();
         }
@@ -100,6 +97,6 @@ public final class ConsulKeysTarget implements MigrationTarget {
 
     @Override
     public int standIns(StoreView store, long lease) {
-        return view(store).lockCount(lease);
+        return ConsulView.of(store).lockCount(lease);
     }
 }

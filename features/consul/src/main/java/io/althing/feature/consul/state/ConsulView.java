@@ -12,6 +12,7 @@ import static io.althing.feature.consul.state.ConsulTables.SESSIONS;
 import io.althing.feature.consul.state.ConsulTables.Change;
 import io.althing.platform.state.Row;
 import io.althing.platform.state.Slice;
+import io.althing.store.StoreView;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.AsciiCase;
@@ -225,5 +226,9 @@ public final class ConsulView {
     /// Returns how many keys the session with this lease has locked.
     public int lockCount(long lease) {
         return ENTRIES.attachedTo(keys, lease).size();
+    }
+
+    public static ConsulView of(StoreView store) {
+        return new ConsulView(store.keys(ConsulModule.NUMBER));
     }
 }

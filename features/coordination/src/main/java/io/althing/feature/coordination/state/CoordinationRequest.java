@@ -47,9 +47,6 @@ public sealed interface CoordinationRequest extends Validated {
             String label,
             String user,
             @Since(2) @Nullable SessionClient client) implements CoordinationRequest {
-        public DescribeSession(long session, long lockDelaySeconds, String label) {
-            this(session, lockDelaySeconds, label, "", null);
-        }
 
         @Override
         public void validate() {
@@ -357,9 +354,6 @@ public sealed interface CoordinationRequest extends Validated {
     /// @param by the user who forces the release, which is reported to the holder; empty if the
     ///     user is not known
     record ForceRelease(OwnerId ownerId, ResourceId resource, long token, String by) implements CoordinationRequest {
-        public ForceRelease(OwnerId who, ResourceId resource, long token) {
-            this(who, resource, token, "");
-        }
 
         @Override
         public List<Bytes> names() {

@@ -25,7 +25,7 @@ final class CoordinationVisitor implements Visitor {
         var barrier = List.of(new ResourceRequest(ResourceType.BARRIER, name, 1));
         var rate = new CoordinationRequest.Rate(10, 1_000, 10);
         Stream.of(
-                        new CoordinationRequest.DescribeSession(holder.session(), 1, "holder"),
+                        new CoordinationRequest.DescribeSession(holder.session(), 1, "holder", "", null),
                         new CoordinationRequest.Acquire(holder, 1, lock, CoordinationRequest.AcquireOptions.WAIT, name),
                         new CoordinationRequest.Acquire(waiter, 1, lock, CoordinationRequest.AcquireOptions.WAIT, name),
                         new CoordinationRequest.Cancel(waiter, 1, lock, true),

@@ -125,7 +125,7 @@ public final class CoordinationWorkload implements Workload {
             keepAlive();
             if (random.nextInt(3) == 0) {
                 send(
-                        new CoordinationRequest.DescribeSession(who.session(), random.nextLong(3), ""),
+                        new CoordinationRequest.DescribeSession(who.session(), random.nextLong(3), "", "", null),
                         (coordinationResponse, revision) -> acquire());
             } else {
                 acquire();

@@ -24,7 +24,7 @@ class CoordinationRequestTest {
             new ResourceRequest(ResourceType.BARRIER, NAME, 1));
 
     private static final List<CoordinationRequest> ALL = List.of(
-            new CoordinationRequest.DescribeSession(5, 15, "host 1"),
+            new CoordinationRequest.DescribeSession(5, 15, "host 1", "", null),
             new CoordinationRequest.DescribeSession(5, 15, "host 1", "ann", null),
             new CoordinationRequest.Acquire(
                     WHO,
@@ -38,7 +38,7 @@ class CoordinationRequestTest {
             new CoordinationRequest.Cancel(WHO, 3, PARTS, true),
             new CoordinationRequest.Cancel(WHO, 3, PARTS, false),
             new CoordinationRequest.Proclaim(WHO, NAME, Bytes.utf8("new words")),
-            new CoordinationRequest.ForceRelease(WHO, new ResourceId(ResourceType.BARRIER, Bytes.utf8("b")), 77),
+            new CoordinationRequest.ForceRelease(WHO, new ResourceId(ResourceType.BARRIER, Bytes.utf8("b")), 77, ""),
             new CoordinationRequest.ForceRelease(WHO, new ResourceId(ResourceType.BARRIER, Bytes.utf8("b")), 77, ""),
             new CoordinationRequest.ForceRelease(WHO, new ResourceId(ResourceType.BARRIER, Bytes.utf8("b")), 77, "ann"),
             new CoordinationRequest.ResizeSemaphore(CoordinationFixture.permits("p", 8)),

@@ -19,7 +19,8 @@ class ForceReleaseTest {
     private final CoordinationFixture coordinationFixture = new CoordinationFixture();
 
     private ModuleResponse force(long session, ResourceRequest resourceRequest, long token) {
-        return coordinationFixture.ask(new CoordinationRequest.ForceRelease(who(session), resourceRequest.id(), token));
+        return coordinationFixture.ask(
+                new CoordinationRequest.ForceRelease(who(session), resourceRequest.id(), token, ""));
     }
 
     @Test
@@ -207,7 +208,7 @@ class ForceReleaseTest {
 
     @Test
     void permissionDependsOnTheNameOfTheResource() {
-        var ask = new CoordinationRequest.ForceRelease(who(1), LOCK.id(), 5);
+        var ask = new CoordinationRequest.ForceRelease(who(1), LOCK.id(), 5, "");
         var command = CoordinationModule.MACHINE.command(ask);
         assertThat(CoordinationModule.MACHINE.permissions(
                         command, coordinationFixture.store.keys(CoordinationModule.NUMBER)))

@@ -197,7 +197,7 @@ class LockTest {
     @Test
     void aLockDelayKeepsOthersOutAfterAnExpiryAndNotAfterAClose() {
         coordinationFixture.open(1, 2, 3);
-        coordinationFixture.ask(new CoordinationRequest.DescribeSession(1, 15, "billing"));
+        coordinationFixture.ask(new CoordinationRequest.DescribeSession(1, 15, "billing", "", null));
         coordinationFixture.acquire(1, LOCK);
         coordinationFixture.acquire(2, LOCK);
         coordinationFixture.expire(1);
@@ -207,7 +207,7 @@ class LockTest {
         assertThat(coordinationFixture.store.takeModuleLeases()).contains(heir);
         coordinationFixture.expire(heir);
         assertThat(coordinationFixture.holders(LOCK)).containsExactly(2L);
-        coordinationFixture.ask(new CoordinationRequest.DescribeSession(2, 15, "billing"));
+        coordinationFixture.ask(new CoordinationRequest.DescribeSession(2, 15, "billing", "", null));
         coordinationFixture.acquire(3, LOCK);
         coordinationFixture.close(2);
         assertThat(coordinationFixture.holders(LOCK)).containsExactly(3L);

@@ -19,7 +19,7 @@ class OwnLeasesTest {
     /// Locks a resource whose session has expired, and returns the lease that keeps it locked.
     private long beginLockDelay() {
         fixture.open(1);
-        fixture.ask(new CoordinationRequest.DescribeSession(1, 60, "test"));
+        fixture.ask(new CoordinationRequest.DescribeSession(1, 60, "test", "", null));
         fixture.acquire(1, LOCK);
         fixture.expire(1);
         return fixture.holders(LOCK).getFirst();
@@ -31,7 +31,7 @@ class OwnLeasesTest {
         var who = CoordinationFixture.who(lease);
         var resources = List.of(LOCK);
         List<CoordinationRequest> requests = List.of(
-                new CoordinationRequest.DescribeSession(lease, 0, ""),
+                new CoordinationRequest.DescribeSession(lease, 0, "", "", null),
                 new CoordinationRequest.Acquire(who, 1, resources, AcquireOptions.TRY, Bytes.EMPTY),
                 new CoordinationRequest.Release(who, 1, resources, false),
                 new CoordinationRequest.Cancel(who, 1, resources, true),
@@ -59,8 +59,8 @@ class OwnLeasesTest {
     @Test
     void endWhenAnOperatorReleasesTheLock() {
         long lease = beginLockDelay();
-        var release =
-                new CoordinationRequest.ForceRelease(CoordinationFixture.who(lease), LOCK.id(), fixture.token(LOCK));
+        var release = new CoordinationRequest.ForceRelease(
+                CoordinationFixture.who(lease), LOCK.id(), fixture.token(LOCK), "");
         assertThat(fixture.ask(release)).isEqualTo(new CoordinationResponse.Done());
         assertThat(fixture.holders(LOCK)).isEmpty();
     }

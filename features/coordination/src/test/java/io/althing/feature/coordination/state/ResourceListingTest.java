@@ -100,7 +100,7 @@ class ResourceListingTest {
     }
 
     private void describe(long session, String label) {
-        coordinationFixture.ask(new CoordinationRequest.DescribeSession(session, 3, label));
+        coordinationFixture.ask(new CoordinationRequest.DescribeSession(session, 3, label, "", null));
     }
 
     @Test

@@ -89,7 +89,7 @@ public final class KeyOutcomes {
     ///
     /// @param revision the revision or timestamp of the commit; 0 for a rollback
     static KeysResponse.Ended record(Workspace keys, TxId transaction, String user, long revision) {
-        return record(keys, transaction, user, new KeysTables.Ending(revision));
+        return record(keys, transaction, user, new KeysTables.Ending(revision, 0));
     }
 
     static KeysResponse.Ended record(Workspace keys, TxId transaction, String user, KeysTables.Ending ending) {

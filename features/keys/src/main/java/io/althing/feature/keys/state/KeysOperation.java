@@ -36,12 +36,7 @@ public sealed interface KeysOperation {
             List<Bytes> puts,
             List<Bytes> deletes,
             @Since(2) long digest)
-            implements KeysOperation {
-        public CommitOrdinary(
-                TxId transaction, String user, long snapshot, ReadSet reads, List<Bytes> puts, List<Bytes> deletes) {
-            this(transaction, user, snapshot, reads, puts, deletes, 0);
-        }
-    }
+            implements KeysOperation {}
 
     record RollBack(TxId transaction, String user) implements KeysOperation {}
 

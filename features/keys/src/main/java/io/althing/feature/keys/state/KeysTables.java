@@ -36,11 +36,7 @@ public final class KeysTables {
     ///
     /// @param revision the revision or timestamp of the commit; 0 for a rollback
     /// @param digest a hash of the request that has committed; 0 if there is none
-    public record Ending(long revision, @Since(2) long digest) {
-        public Ending(long revision) {
-            this(revision, 0);
-        }
-    }
+    public record Ending(long revision, @Since(2) long digest) {}
 
     public record Tally(long conflicts, long lastMillis) {}
 

@@ -161,7 +161,7 @@ final class Percolator {
             return KeyOutcomes.rollBack(keys, transaction, KeyOutcomes.ANYONE);
         }
         commitLocks(keys, transaction, timestamp);
-        KeysTables.DECISIONS.put(keys, transaction, new KeysTables.Ending(timestamp));
+        KeysTables.DECISIONS.put(keys, transaction, new KeysTables.Ending(timestamp, 0));
         return KeyOutcomes.record(keys, transaction, KeyOutcomes.ANYONE, timestamp);
     }
 

@@ -41,7 +41,7 @@ final class KeysVisitor implements Visitor {
             visit.write(
                     KeysModule.MACHINE,
                     new KeysOperation.CommitOrdinary(
-                            transaction, "ann", 0, new ReadSet(List.of(), List.of()), List.of(), deletes));
+                            transaction, "ann", 0, new ReadSet(List.of(), List.of()), List.of(), deletes, 0));
         }
         for (int i = 0; i < 50; i++) {
             var name = new KeyName(false, Bytes.utf8("account-" + (900_000 + i)));

@@ -70,7 +70,7 @@ class KeysModuleTest {
 
     private ModuleResponse commit(TxId transaction, long snapshot, ReadSet reads, String written) {
         return send(new KeysOperation.CommitOrdinary(
-                transaction, "", snapshot, reads, List.of(Bytes.utf8(written)), List.of()));
+                transaction, "", snapshot, reads, List.of(Bytes.utf8(written)), List.of(), 0));
     }
 
     private static void assertEnded(ModuleResponse response, Ended.State state) {

@@ -17,7 +17,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /// Performs the field management for one write: it records the fields that the write sets in
@@ -84,12 +83,7 @@ public final class FieldManager {
         boolean isSent = subresource.isEmpty() && !sent.isEmpty() && !sent.equals(stored);
         boolean isCleared = isSent && sent.size() == 1 && sent.path(0).isEmpty();
         var owners = owners(
-                isCleared
-                                || (isSent
-                                        && StreamSupport.stream(sent.spliterator(), false)
-                                                .allMatch(ManagedEntry::isWellFormed))
-                        ? sent
-                        : stored);
+                isCleared || (isSent && ObjectJson.stream(sent).allMatch(ManagedEntry::isWellFormed)) ? sent : stored);
         if (owners.isEmpty() && live != null) {
             return CompletableFuture.completedFuture(owners.writeTo(object));
         }

@@ -1,13 +1,9 @@
 package io.althing.feature.kubernetes.builtin;
 
+import io.althing.api.mapping.PackagedFiles;
 import io.althing.feature.kubernetes.object.ApiResource;
 import io.althing.feature.kubernetes.resource.Resource;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Objects;
 
 /// The built-in resources, as `resources.txt` lists them. Their schemas and rules are loaded at the first use.
 public final class BuiltinResources {
@@ -22,15 +18,11 @@ public final class BuiltinResources {
     }
 
     private static List<Resource> read() {
-        try (InputStream file = Objects.requireNonNull(BuiltinResources.class.getResourceAsStream("resources.txt"))) {
-            return new String(file.readAllBytes(), StandardCharsets.UTF_8)
-                    .lines()
-                    .filter(line -> !line.startsWith("#"))
-                    .map(line -> resource(line.split(" ", -1)))
-                    .toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return PackagedFiles.text(BuiltinResources.class, "resources.txt")
+                .lines()
+                .filter(line -> !line.startsWith("#"))
+                .map(line -> resource(line.split(" ", -1)))
+                .toList();
     }
 
     private static Resource resource(String[] words) {

@@ -10,7 +10,6 @@ import io.althing.feature.kubernetes.schema.ValueBudget;
 import io.althing.store.data.Limit;
 import java.util.Objects;
 import java.util.regex.Pattern;
-import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /// Applies the operations of RFC 6902 to a copy of one object.
@@ -36,8 +35,7 @@ final class JsonPatch {
     }
 
     ObjectNode apply(JsonNode patch) {
-        if (!patch.isArray()
-                || !StreamSupport.stream(patch.spliterator(), false).allMatch(JsonNode::isObject)) {
+        if (!patch.isArray() || !ObjectJson.stream(patch).allMatch(JsonNode::isObject)) {
             throw ApiStatusException.badRequest("error decoding patch: a JSON patch must be an array of operations");
         }
         if (patch.size() > OPERATIONS_MAX) {

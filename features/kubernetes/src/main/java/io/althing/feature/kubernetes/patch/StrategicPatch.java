@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.StreamSupport;
 
 /// Applies one strategic merge patch. It modifies both the object and the patch, so pass copies.
 final class StrategicPatch {
@@ -101,9 +100,7 @@ final class StrategicPatch {
     }
 
     private static void removeIf(ArrayNode list, Predicate<JsonNode> isRemoved) {
-        List<JsonNode> kept = StreamSupport.stream(list.spliterator(), false)
-                .filter(isRemoved.negate())
-                .toList();
+        List<JsonNode> kept = ObjectJson.stream(list).filter(isRemoved.negate()).toList();
         list.removeAll().addAll(kept);
     }
 
@@ -122,11 +119,7 @@ final class StrategicPatch {
         }
         MergeKey key = keyOf(schema);
         key.checkOrder(
-                StreamSupport.stream(patch.spliterator(), false)
-                        .filter(item -> !item.has(DIRECTIVE))
-                        .toList(),
-                order,
-                name);
+                ObjectJson.stream(patch).filter(item -> !item.has(DIRECTIVE)).toList(), order, name);
         JsonNode old = object.path(name);
         if (old.isArray() || patch.isArray()) {
             JsonNode merged = !patch.isArray()
@@ -156,7 +149,7 @@ final class StrategicPatch {
             return ObjectJson.array().addAll(changes);
         }
         Set<String> values = new HashSet<>();
-        List<JsonNode> kept = StreamSupport.stream(old.spliterator(), false)
+        List<JsonNode> kept = ObjectJson.stream(old)
                 .filter(item -> !deleted.contains(key.of(item)) && (item.isObject() || values.add(key.of(item))))
                 .toList();
         List<JsonNode> merged = new ArrayList<>(kept);

@@ -7,6 +7,7 @@ import io.althing.feature.kubernetes.object.ApiResource;
 import io.althing.feature.kubernetes.object.ApiStatusException;
 import io.althing.feature.kubernetes.object.LabelSelector;
 import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.object.UserInfo;
 import io.althing.feature.kubernetes.resource.Resource;
 import io.althing.store.auth.AuthState;
@@ -212,7 +213,7 @@ public final class Authorization {
         // Few names have had an earlier user, so the stamps are rarely read.
         boolean isOutdated = deleted.isOutdated(user.name(), 0)
                 && deleted.isOutdated(user.name(), SubjectStamps.of(binding).getOrDefault(user.name(), 0L));
-        return PolicyRules.elements(binding.path("subjects"))
+        return ObjectJson.stream(binding.path("subjects"))
                 .filter(subject -> !isOutdated || !subject.path("kind").asText().equals("User"))
                 .anyMatch(subject -> isUser(subject, Metadata.namespace(binding), user));
     }

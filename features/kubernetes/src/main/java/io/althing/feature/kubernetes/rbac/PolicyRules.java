@@ -12,7 +12,6 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 
 /// Evaluates and builds the `rules` of RBAC roles.
 final class PolicyRules {
@@ -64,10 +63,6 @@ final class PolicyRules {
                 && (has(resources, request.resource())
                         || !request.subresource().isEmpty() && has(resources, "*/" + request.subresource()))
                 && (names.isEmpty() || setOf(names).contains(request.name()));
-    }
-
-    static Stream<JsonNode> elements(JsonNode array) {
-        return StreamSupport.stream(array.spliterator(), false);
     }
 
     private boolean has(JsonNode values, String wanted) {

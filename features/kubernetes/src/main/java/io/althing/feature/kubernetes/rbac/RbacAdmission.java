@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.object.ApiResource;
 import io.althing.feature.kubernetes.object.ApiStatusException;
+import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.object.UserInfo;
 import io.althing.feature.kubernetes.resource.Admission;
 import io.althing.feature.kubernetes.resource.ObjectWrite;
@@ -65,7 +66,7 @@ public final class RbacAdmission implements Admission {
                     write,
                     isAggregating
                             ? DefaultRoles.everything()
-                            : PolicyRules.elements(object.path("rules")).toList());
+                            : ObjectJson.stream(object.path("rules")).toList());
         }
     }
 

@@ -2,6 +2,7 @@ package io.althing.feature.kubernetes.rbac;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.resource.Admission;
 import io.althing.feature.kubernetes.resource.ObjectWrite;
 import io.althing.store.auth.AuthState;
@@ -63,7 +64,7 @@ public record SubjectStamps(Supplier<AuthState> auth) implements Admission {
     }
 
     private static List<String> usersOf(JsonNode binding) {
-        return PolicyRules.elements(binding.path("subjects"))
+        return ObjectJson.stream(binding.path("subjects"))
                 .filter(subject -> subject.path("kind").asText().equals("User"))
                 .map(subject -> subject.path("name").asText())
                 .toList();

@@ -33,7 +33,6 @@ import io.althing.store.auth.Caller;
 import io.althing.store.data.Limit;
 import io.althing.store.memory.HeapShare;
 import io.althing.store.memory.MemoryPool;
-import io.althing.store.memory.MemoryPools;
 import io.althing.store.module.KeyspaceView;
 import java.security.SecureRandom;
 import java.util.List;
@@ -70,11 +69,7 @@ public final class ObjectService implements ObjectApis, ObjectFaults, MetricsSou
     private @Nullable CompletableFuture<?> firstObjects;
 
     /// @param clientLinks returns the link for a client's requests
-    public ObjectService(MemberObjects objects, Function<Caller, StoreLink> clientLinks) {
-        this(objects, clientLinks, new MemoryPools().get(HeapShare.KUBERNETES_OBJECTS));
-    }
-
-    ObjectService(MemberObjects objects, Function<Caller, StoreLink> clientLinks, MemoryPool parsedObjects) {
+    public ObjectService(MemberObjects objects, Function<Caller, StoreLink> clientLinks, MemoryPool parsedObjects) {
         this.writes = new WriteCounts(parsedObjects);
         this.objects = objects;
         this.clientLinks = clientLinks;

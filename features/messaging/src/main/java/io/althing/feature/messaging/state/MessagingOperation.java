@@ -443,10 +443,6 @@ public sealed interface MessagingOperation extends Validated
         public GiveUp {
             handles = List.copyOf(handles);
         }
-
-        public GiveUp(String topic, String group, List<Handle> handles) {
-            this(topic, group, handles, List.of());
-        }
     }
 
     /// Moves a group to the first message that was stored at or after a time. The group's open

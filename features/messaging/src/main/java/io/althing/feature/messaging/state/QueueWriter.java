@@ -178,7 +178,7 @@ final class QueueWriter {
         String name = ConsumerGroup.deadLetters(group);
         var entry = TOPICS.get(keys, name);
         if (entry == null) {
-            entry = new TopicEntry(Topic.of(name, TopicType.ANY), false);
+            entry = new TopicEntry(Topic.of(name, TopicType.ANY), false, 0);
             TOPICS.put(keys, name, entry);
         }
         if (entry.isDeleted()) {

@@ -142,7 +142,7 @@ final class TopicWriter {
 
     void delete(String name) {
         freeSpace(() -> {
-            TOPICS.put(keys, name, new TopicEntry(reader.requireTopic(name), true));
+            TOPICS.put(keys, name, new TopicEntry(reader.requireTopic(name), true, 0));
             new DueTask.PurgeTopic(name).runAt(0, keys);
         });
     }

@@ -283,7 +283,7 @@ final class Consumers {
 
         private void giveUp(List<Receipt> receipts) {
             receipts.forEach(receipt -> receipt.isGivenUp = true);
-            var operation = new MessagingOperation.GiveUp(MessagingWorkload.TOPIC, group, handles(receipts));
+            var operation = new MessagingOperation.GiveUp(MessagingWorkload.TOPIC, group, handles(receipts), List.of());
             members.write(client, operation, response -> {
                 if (response instanceof MessagingResponse(var revision, var results, var _)) {
                     var known = ((Acknowledged) results.getFirst()).known();

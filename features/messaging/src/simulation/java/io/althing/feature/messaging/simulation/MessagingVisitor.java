@@ -41,7 +41,7 @@ final class MessagingVisitor implements Visitor {
         write(visit, new MessagingOperation.Prepare(visit.name("undecided"), TOPIC, message, 60_000));
         List<Handle> handles = take(visit, group, 3, lease);
         if (handles.size() == 3) {
-            write(visit, new MessagingOperation.GiveUp(TOPIC, group, handles.subList(0, 1)));
+            write(visit, new MessagingOperation.GiveUp(TOPIC, group, handles.subList(0, 1), List.of()));
             write(visit, new MessagingOperation.Reject(TOPIC, group, handles.subList(1, 2), 1_000));
         }
         write(visit, new MessagingOperation.Acknowledge(TOPIC, "billing", take(visit, "billing", 100, lease)));

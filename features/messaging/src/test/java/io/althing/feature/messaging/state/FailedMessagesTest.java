@@ -168,7 +168,7 @@ class FailedMessagesTest {
     @Test
     void aDeadLetterFromLevelOneIsFoundByItsIdAndCanBeDiscarded() {
         broker.publish(new Message("m-1", "", "", List.of(), new TreeMap<>(), Bytes.EMPTY, 0));
-        broker.done(new MessagingOperation.GiveUp(TOPIC, GROUP, handles(broker.take(1))));
+        broker.done(new MessagingOperation.GiveUp(TOPIC, GROUP, handles(broker.take(1)), List.of()));
         assertThat(failureRows()).isZero();
         broker.raiseFeatureLevel();
 

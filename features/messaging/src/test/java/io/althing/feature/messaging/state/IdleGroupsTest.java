@@ -9,6 +9,7 @@ import io.althing.feature.messaging.state.model.GroupMember;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;
 import io.althing.store.command.Command;
+import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -35,7 +36,8 @@ class IdleGroupsTest {
 
     private void addDeadLetter() {
         messaging.publish("poison");
-        messaging.done(new MessagingOperation.GiveUp(TOPIC, GROUP, MessagingFixture.handles(messaging.take(1))));
+        messaging.done(
+                new MessagingOperation.GiveUp(TOPIC, GROUP, MessagingFixture.handles(messaging.take(1)), List.of()));
     }
 
     private void keepForDays(String topic, int days) {

@@ -139,7 +139,7 @@ class MessageSearchTest {
         String deadLetters = ConsumerGroup.deadLetters(GROUP);
         fixture.publish(message("poison", "order-7"));
         int rows = indexRows();
-        fixture.done(new MessagingOperation.GiveUp(TOPIC, GROUP, MessagingFixture.handles(fixture.take(1))));
+        fixture.done(new MessagingOperation.GiveUp(TOPIC, GROUP, MessagingFixture.handles(fixture.take(1)), List.of()));
         assertThat(idsWithKey(deadLetters, "order-7")).containsExactly("poison");
 
         fixture.done(new MessagingOperation.ReplayDeadLetters(TOPIC, GROUP, 0, 1));

@@ -80,13 +80,13 @@ final class NothingIsStuckTest {
         messaging.group(false, 1);
         messaging.publish("a", "b");
         String deadLetters = ConsumerGroup.deadLetters(GROUP);
-        messaging.done(new MessagingOperation.GiveUp(TOPIC, GROUP, handles(messaging.take(1))));
+        messaging.done(new MessagingOperation.GiveUp(TOPIC, GROUP, handles(messaging.take(1)), List.of()));
         messaging.done(new Take(deadLetters, "people", "", 1, 1, 60_000, false, 0, false));
         var taken = (MessagingResponse.Taken) messaging
                 .done(new Take(deadLetters, "people", "", 1, 1, 60_000, true, messaging.lease(), true))
                 .getFirst();
 
-        messaging.done(new MessagingOperation.GiveUp(TOPIC, GROUP, handles(messaging.take(1))));
+        messaging.done(new MessagingOperation.GiveUp(TOPIC, GROUP, handles(messaging.take(1)), List.of()));
         messaging.runDue();
 
         assertThat(texts(messaging.reader().delivery(deadLetters, "people", taken.waiting())))
@@ -104,7 +104,7 @@ final class NothingIsStuckTest {
     void onlyTheClusterSendsDeadLetters() {
         messaging.group(false, 1);
         messaging.publish("a");
-        messaging.done(new MessagingOperation.GiveUp(TOPIC, GROUP, handles(messaging.take(1))));
+        messaging.done(new MessagingOperation.GiveUp(TOPIC, GROUP, handles(messaging.take(1)), List.of()));
 
         var prepare = new MessagingOperation.Prepare("t1", ConsumerGroup.deadLetters(GROUP), message("a", ""), 6_000);
         assertThat(messaging.refusal(prepare)).isEqualTo(MessagingRefusal.WRONG_TYPE);
@@ -114,7 +114,7 @@ final class NothingIsStuckTest {
     void deadLettersCanBeReplayedTwice() {
         messaging.group(false, 1);
         messaging.publish("a");
-        messaging.done(new MessagingOperation.GiveUp(TOPIC, GROUP, handles(messaging.take(1))));
+        messaging.done(new MessagingOperation.GiveUp(TOPIC, GROUP, handles(messaging.take(1)), List.of()));
         var replay = new MessagingOperation.ReplayDeadLetters(TOPIC, GROUP, 0, 10);
         messaging.done(replay);
         messaging.take(1);

@@ -13,7 +13,6 @@ import io.althing.feature.redis.state.data.RedisTables;
 import io.althing.feature.redis.state.data.RedisValue;
 import io.althing.feature.redis.state.reply.DoubleText;
 import io.althing.platform.error.ErrorKind;
-import io.althing.platform.error.RequestException;
 import io.althing.platform.grpc.ByteStrings;
 import io.althing.platform.grpc.PageLimit;
 import io.althing.platform.state.Page;
@@ -54,7 +53,7 @@ record RedisKeyBrowser(KeyspaceView keys) {
         var key = RedisKey.of(database(request.getDatabase()), ByteStrings.toBytes(request.getName()));
         RedisValue value = find(key);
         if (value == null) {
-            throw new RequestException(ErrorKind.NOT_FOUND, "there is no such key: it may have expired");
+            throw ErrorKind.NOT_FOUND.because("there is no such key: it may have expired");
         }
         var response = GetRedisKeyResponse.newBuilder().setKey(summary(key, value));
         if (value.type() == RedisValue.Type.STRING) {

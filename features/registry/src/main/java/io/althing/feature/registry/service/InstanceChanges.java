@@ -9,7 +9,6 @@ import io.althing.feature.registry.state.model.Instance;
 import io.althing.feature.registry.state.model.ServiceInstance;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestErrors;
-import io.althing.platform.error.RequestException;
 import io.althing.platform.history.ChangeSource;
 import io.althing.platform.read.ReadPermission;
 import io.althing.platform.read.StateAccess;
@@ -85,17 +84,14 @@ public record InstanceChanges(StateAccess<RegistryRequest> state) implements Cha
     @Override
     public CompletableFuture<?> restore(Scope scope, KeyValue version, @Nullable KeyValue current) {
         if (current == null) {
-            throw new RequestException(
-                    ErrorKind.FAILED_PRECONDITION,
+            throw ErrorKind.FAILED_PRECONDITION.because(
                     "the instance was removed with its health checks: register it again");
         }
         if (RegistryView.instanceOf(current).isOverdue()) {
-            throw new RequestException(
-                    ErrorKind.FAILED_PRECONDITION, "the instance has expired: let its owner register it again");
+            throw ErrorKind.FAILED_PRECONDITION.because("the instance has expired: let its owner register it again");
         }
         if (new RegistryView(scope.keys(keyspace())).hasAdjustment(current.key())) {
-            throw new RequestException(
-                    ErrorKind.FAILED_PRECONDITION,
+            throw ErrorKind.FAILED_PRECONDITION.because(
                     "an operator has set the weight or the labels of the instance: reset them first");
         }
         var put = new RegistryOperation.PutInstance(

@@ -10,7 +10,6 @@ import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.format.json.InvalidJsonException;
 import io.althing.format.json.JsonTrees;
 import io.althing.platform.error.ErrorKind;
-import io.althing.platform.error.RequestException;
 import io.althing.platform.expansion.JsonText;
 import io.althing.platform.read.ReadPermission;
 import io.althing.platform.read.StateAccess;
@@ -106,8 +105,7 @@ public final class RegistrationRules {
                 boolean isNew = known == null || !known.value().instance().equals(id.name());
                 // An absent instance could be registered before this request is applied.
                 if (service.isEmpty() && teams.mayBeForeignId(caller, name)) {
-                    throw new RequestException(
-                            ErrorKind.PERMISSION_DENIED, "althing: the id of this check belongs to another team");
+                    throw ErrorKind.PERMISSION_DENIED.because("althing: the id of this check belongs to another team");
                 }
                 if (!service.isEmpty() && isNew && !name.equals(id.name())) {
                     teams.checkNewId(caller, "check", name, ownerOf(service));
@@ -177,8 +175,7 @@ public final class RegistrationRules {
                         && needsNode(instance, mayWrite, new RegistryView(keys));
                 List<Bytes> missing = missing(registry, caller, instance, needsNode);
                 if (!missing.isEmpty()) {
-                    throw new RequestException(
-                            ErrorKind.PERMISSION_DENIED,
+                    throw ErrorKind.PERMISSION_DENIED.because(
                             "althing: permission denied: this instance needs WRITE for " + missing.getFirst());
                 }
             }

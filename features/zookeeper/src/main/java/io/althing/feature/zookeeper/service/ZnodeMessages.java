@@ -127,6 +127,6 @@ final class ZnodeMessages {
     }
 
     static RequestException invalid(String text) {
-        return new RequestException(ErrorKind.INVALID_ARGUMENT, text);
+        return ErrorKind.INVALID_ARGUMENT.because(text);
     }
 }

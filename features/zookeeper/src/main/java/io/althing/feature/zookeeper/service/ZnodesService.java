@@ -203,35 +203,32 @@ public final class ZnodesService extends ZnodesGrpc.ZnodesImplBase {
 
     static RequestException error(ZooKeeperError error, String path) {
         return switch (error) {
-            case NO_NODE -> new RequestException(ErrorKind.NOT_FOUND, "there is no node " + path);
-            case NODE_EXISTS -> new RequestException(ErrorKind.ALREADY_EXISTS, "the node " + path + " exists already");
+            case NO_NODE -> ErrorKind.NOT_FOUND.because("there is no node " + path);
+            case NODE_EXISTS -> ErrorKind.ALREADY_EXISTS.because("the node " + path + " exists already");
             case BAD_ARGUMENTS ->
-                new RequestException(
-                        ErrorKind.INVALID_ARGUMENT,
+                ErrorKind.INVALID_ARGUMENT.because(
                         path + " cannot be written: check that the path is absolute, valid and not reserved,"
                                 + " and that the TTL and the size of the request are within their limits");
             case INVALID_ACL ->
-                new RequestException(
-                        ErrorKind.INVALID_ARGUMENT,
+                ErrorKind.INVALID_ARGUMENT.because(
                         "the ACL of " + path + " is not valid: check the scheme and the id of each entry");
             case BAD_VERSION ->
-                refused("the node " + path + " has another version than the request expects: read it again");
-            case NOT_EMPTY -> refused("the node " + path + " has children: delete them first");
+                ErrorKind.FAILED_PRECONDITION.because(
+                        "the node " + path + " has another version than the request expects: read it again");
+            case NOT_EMPTY ->
+                ErrorKind.FAILED_PRECONDITION.because("the node " + path + " has children: delete them first");
             case NO_CHILDREN_FOR_EPHEMERALS ->
-                refused("the parent of " + path + " is ephemeral, so it cannot have children");
+                ErrorKind.FAILED_PRECONDITION.because(
+                        "the parent of " + path + " is ephemeral, so it cannot have children");
             case QUOTA_EXCEEDED ->
-                refused("the change of " + path + " would exceed a hard quota: delete nodes, or raise the quota");
-            case NOT_READ_ONLY -> refused(RequestErrors.READ_ONLY);
+                ErrorKind.FAILED_PRECONDITION.because(
+                        "the change of " + path + " would exceed a hard quota: delete nodes, or raise the quota");
+            case NOT_READ_ONLY -> ErrorKind.FAILED_PRECONDITION.because(RequestErrors.READ_ONLY);
             case NO_AUTH ->
-                new RequestException(
-                        ErrorKind.PERMISSION_DENIED,
+                ErrorKind.PERMISSION_DENIED.because(
                         "an ACL does not allow this for " + path + ": ask root to change the ACL, or to do it");
             case OK, SYSTEM_ERROR, THROTTLED, RUNTIME_INCONSISTENCY, UNIMPLEMENTED, SESSION_EXPIRED, SESSION_MOVED ->
-                refused(path + ": " + error);
+                ErrorKind.FAILED_PRECONDITION.because(path + ": " + error);
         };
-    }
-
-    private static RequestException refused(String text) {
-        return new RequestException(ErrorKind.FAILED_PRECONDITION, text);
     }
 }

@@ -1,6 +1,7 @@
 package io.althing.agent.node.pod;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.althing.agent.node.proxy.ProxiedConnections;
 import io.althing.agent.node.runtime.RunningContainer;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
@@ -59,7 +60,7 @@ record ContainerActions(PodSetup setup, JsonNode container, RunningContainer run
         // response.
         CompletableFuture<Boolean> done =
                 new CompletableFuture<Boolean>().completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS);
-        var _ = done.thenRun(() -> close(socket));
+        var _ = done.thenRun(() -> ProxiedConnections.close(socket));
         try {
             socket.connect(new InetSocketAddress(host, port));
             int status = isHttp ? get(action, socket, host + ":" + port) : 200;
@@ -76,14 +77,6 @@ record ContainerActions(PodSetup setup, JsonNode container, RunningContainer run
                     + (done.isDone() ? "no response within " + timeout.toSeconds() + "s" : e.getMessage()));
         } finally {
             done.complete(true);
-        }
-    }
-
-    private static void close(Socket socket) {
-        try {
-            socket.close();
-        } catch (IOException _) {
-            // Ignore it: the result of the action is already known.
         }
     }
 

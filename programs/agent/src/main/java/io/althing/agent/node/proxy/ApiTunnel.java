@@ -22,7 +22,6 @@ import java.util.Date;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -140,25 +139,7 @@ public final class ApiTunnel implements AutoCloseable {
     }
 
     public void start(Members members) {
-        listeners.forEach(each -> accept(each, members));
-    }
-
-    private void accept(ServerSocket socket, Members members) {
-        Thread.startVirtualThread(() -> {
-            while (!socket.isClosed()) {
-                try {
-                    Socket client = socket.accept();
-                    if (permits.tryAcquire()) {
-                        Thread.startVirtualThread(() -> serve(client, members));
-                    } else {
-                        client.close();
-                    }
-                } catch (IOException _) {
-                    // The socket is closed, or the process has run out of file descriptors.
-                    LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
-                }
-            }
-        });
+        listeners.forEach(each -> ProxiedConnections.accept(each, permits, client -> serve(client, members)));
     }
 
     private void serve(Socket plain, Members members) {

@@ -7,19 +7,22 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Connects clients to backends, and copies the bytes in both directions. A connection stays open
 /// until one side closes it, even if its backend is removed from the Service.
-final class ProxiedConnections {
+public final class ProxiedConnections {
     @Limit(
             of = "connections through the Services of one node",
             per = Limit.Per.CLUSTER,
@@ -128,7 +131,7 @@ final class ProxiedConnections {
         close(socket);
     }
 
-    static void close(Closeable socket) {
+    public static void close(Closeable socket) {
         try {
             socket.close();
         } catch (IOException _) {
@@ -153,5 +156,25 @@ final class ProxiedConnections {
 
     void closeAll() {
         open.keySet().forEach(ProxiedConnections::reset);
+    }
+
+    /// Serves each connection on its own thread, until the listener is closed. A connection takes a
+    /// permit, which `serve` must release. Without a free permit, the connection is closed.
+    public static void accept(ServerSocket listener, Semaphore permits, Consumer<Socket> serve) {
+        Thread.startVirtualThread(() -> {
+            while (!listener.isClosed()) {
+                try {
+                    Socket client = listener.accept();
+                    if (permits.tryAcquire()) {
+                        Thread.startVirtualThread(() -> serve.accept(client));
+                    } else {
+                        client.close();
+                    }
+                } catch (IOException _) {
+                    // The socket is closed, or the process has run out of file descriptors.
+                    LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
+                }
+            }
+        });
     }
 }

@@ -1,13 +1,9 @@
 package io.althing.cli.diagnostics.chinese;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
+import io.althing.api.mapping.PackagedFiles;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -47,23 +43,19 @@ public final class ChineseFindings {
     }
 
     private static List<Template> load() {
-        try (InputStream file = Objects.requireNonNull(ChineseFindings.class.getResourceAsStream("findings.txt"))) {
-            List<String> lines = new String(file.readAllBytes(), StandardCharsets.UTF_8)
-                    .lines()
-                    .filter(line -> !line.startsWith("#"))
-                    .toList();
-            List<Template> all = new ArrayList<>();
-            for (int i = 0; i < lines.size(); i += 2) {
-                String pattern = Pattern.quote(lines.get(i)).replace(VALUE, "\\E(.+?)\\Q");
-                all.add(new Template(
-                        lines.get(i), Pattern.compile(pattern), lines.get(i + 1).strip()));
-            }
-            // Appended clauses are split off first. Among the other templates, the most specific one wins.
-            all.sort(Comparator.comparing((Template each) -> !each.english.startsWith(VALUE + "; "))
-                    .thenComparingInt(each -> -each.english.replace(VALUE, "").length()));
-            return List.copyOf(all);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        List<String> lines = PackagedFiles.text(ChineseFindings.class, "findings.txt")
+                .lines()
+                .filter(line -> !line.startsWith("#"))
+                .toList();
+        List<Template> all = new ArrayList<>();
+        for (int i = 0; i < lines.size(); i += 2) {
+            String pattern = Pattern.quote(lines.get(i)).replace(VALUE, "\\E(.+?)\\Q");
+            all.add(new Template(
+                    lines.get(i), Pattern.compile(pattern), lines.get(i + 1).strip()));
         }
+        // Appended clauses are split off first. Among the other templates, the most specific one wins.
+        all.sort(Comparator.comparing((Template each) -> !each.english.startsWith(VALUE + "; "))
+                .thenComparingInt(each -> -each.english.replace(VALUE, "").length()));
+        return List.copyOf(all);
     }
 }

@@ -218,6 +218,6 @@ public final class AccessKeys {
     }
 
     private static RequestException unauthenticated(String text) {
-        return new RequestException(ErrorKind.UNAUTHENTICATED, text);
+        return ErrorKind.UNAUTHENTICATED.because(text);
     }
 }

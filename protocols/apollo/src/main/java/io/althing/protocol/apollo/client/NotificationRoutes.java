@@ -11,7 +11,6 @@ import io.althing.node.metrics.WaitingCallMetrics;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.ErrorKind;
-import io.althing.platform.error.RequestException;
 import io.althing.platform.read.Subscription;
 import io.althing.platform.waiting.WaitingCall;
 import io.althing.protocol.apollo.http.ApolloRequest;
@@ -149,8 +148,7 @@ public final class NotificationRoutes {
                     .filter(each -> access.mayRead(caller, ConfigPermission.RELEASES, each.id()))
                     .toList();
             if (readable.isEmpty()) {
-                throw new RequestException(
-                        ErrorKind.PERMISSION_DENIED,
+                throw ErrorKind.PERMISSION_DENIED.because(
                         "the user may read none of these namespaces: it needs READ for config/"
                                 + interests.getFirst().id().path());
             }

@@ -63,7 +63,7 @@ public final class ApolloApi {
             boolean isPlain = path.length < 3 || apis.contains(path[1]);
             var found = router.find(http.method().name(), isPlain ? uri.rawPath() : "/" + path[2]);
             if (!(found instanceof HttpRouter.Found<ApolloRoute> match)) {
-                throw new RequestException(ErrorKind.NOT_FOUND, "there is no call " + http.method() + " " + uri.path());
+                throw ErrorKind.NOT_FOUND.because("there is no call " + http.method() + " " + uri.path());
             }
             var request = new ApolloRequest(
                     http.uri(),

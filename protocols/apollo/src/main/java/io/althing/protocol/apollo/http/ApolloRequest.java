@@ -94,6 +94,6 @@ public record ApolloRequest(
 
     /// Returns the exception for an invalid request, with this message.
     public static RequestException invalid(String text) {
-        return new RequestException(ErrorKind.INVALID_ARGUMENT, text);
+        return ErrorKind.INVALID_ARGUMENT.because(text);
     }
 }

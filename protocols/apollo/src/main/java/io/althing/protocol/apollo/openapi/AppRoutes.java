@@ -5,7 +5,6 @@ import io.althing.feature.config.state.ConfigPermission;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestErrors;
-import io.althing.platform.error.RequestException;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.protocol.apollo.client.AccessKeys;
 import io.althing.protocol.apollo.http.ApolloRequest;
@@ -101,8 +100,7 @@ final class AppRoutes {
                                 && id.cluster().equalsIgnoreCase(request.part(2)))
                         .findFirst()
                         .map(AppRoutes::json)
-                        .orElseThrow(() -> new RequestException(
-                                ErrorKind.NOT_FOUND,
+                        .orElseThrow(() -> ErrorKind.NOT_FOUND.because(
                                 "the application has no cluster " + request.part(2) + " in " + environment)));
     }
 
@@ -152,7 +150,7 @@ final class AppRoutes {
         var auth = api.member().store().auth();
         var user = AccessKeys.user(auth, application);
         if (auth.isEnabled() && caller.isAnonymous()) {
-            throw new RequestException(ErrorKind.UNAUTHENTICATED, "access keys are shown only after a login");
+            throw ErrorKind.UNAUTHENTICATED.because("access keys are shown only after a login");
         }
         // A caller with an earlier password must not get the key of the new one.
         RequestErrors.throwIfFailed(RouteAccess.USER.check(auth, caller));

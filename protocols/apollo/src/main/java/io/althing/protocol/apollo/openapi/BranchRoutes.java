@@ -10,7 +10,6 @@ import io.althing.feature.config.state.model.NamespaceFile;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.feature.config.state.model.NamespaceSettings;
 import io.althing.platform.error.ErrorKind;
-import io.althing.platform.error.RequestException;
 import io.althing.protocol.apollo.http.ApolloRequest;
 import io.althing.protocol.apollo.http.ApolloResponse;
 import io.althing.protocol.apollo.http.ApolloRoute;
@@ -157,7 +156,7 @@ final class BranchRoutes {
                 call -> read(call).thenCompose(state -> {
                     if (!call.part(0).equalsIgnoreCase(branch(call.id()).cluster())
                             || !state.branch().exists() && !state.isReleased()) {
-                        throw new RequestException(ErrorKind.NOT_FOUND, "the namespace has no branch " + call.part(0));
+                        throw ErrorKind.NOT_FOUND.because("the namespace has no branch " + call.part(0));
                     }
                     return then.apply(call, state);
                 }));

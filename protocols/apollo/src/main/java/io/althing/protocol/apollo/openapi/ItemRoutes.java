@@ -99,7 +99,7 @@ final class ItemRoutes {
     private static String existing(SortedMap<String, String> items, String key) {
         String value = items.get(key);
         if (value == null) {
-            throw new RequestException(ErrorKind.NOT_FOUND, "there is no item " + key);
+            throw ErrorKind.NOT_FOUND.because("there is no item " + key);
         }
         return value;
     }

@@ -9,7 +9,6 @@ import io.althing.feature.config.state.model.NamespaceFile;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.feature.config.state.model.NamespaceSettings;
 import io.althing.platform.error.ErrorKind;
-import io.althing.platform.error.RequestException;
 import io.althing.protocol.apollo.http.ApolloRequest;
 import io.althing.protocol.apollo.http.ApolloResponse;
 import io.althing.protocol.apollo.http.ApolloRoute;
@@ -76,8 +75,7 @@ final class NamespaceRoutes {
         return api.access().query(call.caller(), ConfigPermission.DRAFT, call.id(), reader -> {
             var edited = Edited.of(reader, call.id());
             if (!edited.exists()) {
-                throw new RequestException(
-                        ErrorKind.NOT_FOUND,
+                throw ErrorKind.NOT_FOUND.because(
                         "there is no namespace " + call.id().path());
             }
             return ApolloResponse.json(NamespaceJson.of(call.id(), edited.file(), reader.settings(call.id())));

@@ -7,7 +7,6 @@ import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.feature.config.state.model.Release;
 import io.althing.feature.config.state.model.ReleaseKind;
 import io.althing.platform.error.ErrorKind;
-import io.althing.platform.error.RequestException;
 import io.althing.protocol.apollo.http.ApolloRequest;
 import io.althing.protocol.apollo.http.ApolloResponse;
 import io.althing.protocol.apollo.http.ApolloRoute;
@@ -77,10 +76,8 @@ final class ReleaseRoutes {
                                 .toArray(ConfigOperation[]::new))
                 .thenCompose(operations -> {
                     if (operations.length == 0) {
-                        throw new RequestException(
-                                ErrorKind.NOT_FOUND,
-                                "no namespace of the environment " + environment + " has the current release "
-                                        + release);
+                        throw ErrorKind.NOT_FOUND.because("no namespace of the environment " + environment
+                                + " has the current release " + release);
                     }
                     return api.access().write(caller, "", operations);
                 })

@@ -15,7 +15,6 @@ import io.althing.protocol.consul.http.ApiRoute;
 import io.althing.protocol.consul.http.BlockingQuery;
 import io.althing.protocol.consul.json.BodySchema;
 import io.althing.protocol.consul.kv.ConsulCommands;
-import io.althing.store.StoreView;
 import io.althing.store.command.ModuleResponse;
 import java.util.List;
 import java.util.UUID;
@@ -92,7 +91,7 @@ public final class QueryRoutes {
     private static void find(ApiCall call, Consumer<PreparedQuery> then) {
         call.read(store -> {
             var id = ConsulCommands.id(call.part(0));
-            var query = id == null ? null : view(store).query(id);
+            var query = id == null ? null : ConsulView.of(store).query(id);
             if (query == null) {
                 throw notFound();
             }
@@ -102,10 +101,6 @@ public final class QueryRoutes {
 
     static ApiException notFound() {
         return ApiException.notFound("Query not found");
-    }
-
-    static ConsulView view(StoreView store) {
-        return new ConsulView(store.keys(ConsulModule.NUMBER));
     }
 
     private static void get(ApiCall call) {

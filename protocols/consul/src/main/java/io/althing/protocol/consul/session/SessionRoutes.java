@@ -12,7 +12,6 @@ import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.ApiRoute;
 import io.althing.protocol.consul.http.BlockingQuery;
 import io.althing.protocol.consul.kv.ConsulCommands;
-import io.althing.store.StoreView;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -93,16 +92,12 @@ public final class SessionRoutes {
             return;
         }
         call.read(store -> {
-            var session = view(store).session(id);
+            var session = ConsulView.of(store).session(id);
             boolean isHidden = session != null
                     && store.authorizer()
                             .isLeaseHidden(call.caller(), session.value().lease());
             then.accept(isHidden ? null : session);
         });
-    }
-
-    private static ConsulView view(StoreView store) {
-        return new ConsulView(store.keys(ConsulModule.NUMBER));
     }
 
     private static void info(ApiCall call) {

@@ -2,8 +2,10 @@ package io.althing.protocol.consul.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.platform.endpoint.CertificateUser;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.HttpExchange;
+import io.althing.platform.usage.ClientMeter;
 import io.althing.protocol.consul.ConsulFixture;
 import io.netty.handler.codec.http.DefaultFullHttpRequest;
 import io.netty.handler.codec.http.FullHttpRequest;
@@ -41,7 +43,7 @@ class ManyClientsTest {
 
         @Override
         public ClientConnection client() {
-            return new ClientConnection("127.0.0.1", "");
+            return new ClientConnection("127.0.0.1", new CertificateUser("", 0), ClientMeter.NONE);
         }
 
         @Override

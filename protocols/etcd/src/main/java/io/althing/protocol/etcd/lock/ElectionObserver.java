@@ -74,7 +74,7 @@ final class ElectionObserver {
         sendLeader();
         if (!isOver) {
             subscription =
-                    new WatchSubscription(member, executor, queueKeys, range.revision() + 1, true, this::onEvents);
+                    new WatchSubscription(member.watches(), executor, queueKeys, range.revision() + 1, this::onEvents);
         }
     }
 

@@ -95,7 +95,7 @@ final class EtcdLockQueue {
         order.replace(range.pairs());
         revision = range.revision();
         if (!isClosed) {
-            subscription = new WatchSubscription(member, executor, keys, revision + 1, true, this::onEvents);
+            subscription = new WatchSubscription(member.watches(), executor, keys, revision + 1, this::onEvents);
         }
         for (long createRevision : List.copyOf(waiting.headMap(revision, true).keySet())) {
             for (Waiter waiter : List.copyOf(waiting.getOrDefault(createRevision, List.of()))) {

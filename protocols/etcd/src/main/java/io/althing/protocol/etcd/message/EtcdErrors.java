@@ -48,11 +48,11 @@ public final class EtcdErrors {
     }
 
     public static RequestException cannotStreamSorted() {
-        return new RequestException(ErrorKind.UNIMPLEMENTED, "RangeStream does not support custom sort orders");
+        return ErrorKind.UNIMPLEMENTED.because("RangeStream does not support custom sort orders");
     }
 
     public static RequestException cannotStreamFiltered() {
-        return new RequestException(ErrorKind.UNIMPLEMENTED, "RangeStream does not support revision filters");
+        return ErrorKind.UNIMPLEMENTED.because("RangeStream does not support revision filters");
     }
 
     public static RequestException invalidClientApiVersion() {
@@ -62,7 +62,7 @@ public final class EtcdErrors {
     /// Returns the error for an unexpected failure of a watch stream. After this error code,
     /// clients reconnect and resume from the last revision that they received.
     public static RequestException watchFailed() {
-        return new RequestException(ErrorKind.INTERNAL, "althing: the watch stream failed, see the member's log");
+        return ErrorKind.INTERNAL.because("althing: the watch stream failed, see the member's log");
     }
 
     /// Formats an error as gRPC for Go does. Clients search for this format in the cancel reason of
@@ -78,19 +78,19 @@ public final class EtcdErrors {
     // etcd's lock and election services return no specific codes: clients match on the texts.
 
     public static RequestException sessionExpired() {
-        return new RequestException(ErrorKind.UNKNOWN, "mutex: session is expired");
+        return ErrorKind.UNKNOWN.because("mutex: session is expired");
     }
 
     public static RequestException notElectionLeader() {
-        return new RequestException(ErrorKind.UNKNOWN, "election: not leader");
+        return ErrorKind.UNKNOWN.because("election: not leader");
     }
 
     public static RequestException noElectionLeader() {
-        return new RequestException(ErrorKind.UNKNOWN, "election: no leader");
+        return ErrorKind.UNKNOWN.because("election: no leader");
     }
 
     public static RequestException leaderFieldMissing() {
-        return new RequestException(ErrorKind.UNKNOWN, "\"leader\" field must be provided");
+        return ErrorKind.UNKNOWN.because("\"leader\" field must be provided");
     }
 
     public static RequestException notLeader() {
@@ -110,12 +110,11 @@ public final class EtcdErrors {
     }
 
     public static RequestException snapshotFailed(Exception cause) {
-        return new RequestException(ErrorKind.INTERNAL, "althing: cannot create a snapshot: " + cause.getMessage());
+        return ErrorKind.INTERNAL.because("althing: cannot create a snapshot: " + cause.getMessage());
     }
 
     public static RequestException defragmentationIncomplete() {
-        return new RequestException(
-                ErrorKind.RESOURCE_EXHAUSTED,
+        return ErrorKind.RESOURCE_EXHAUSTED.because(
                 "althing: the member's disk has too little space to finish the defragmentation: delete more keys and"
                         + " compact, or free disk space");
     }
@@ -141,10 +140,10 @@ public final class EtcdErrors {
     }
 
     private static RequestException invalid(String text) {
-        return new RequestException(ErrorKind.INVALID_ARGUMENT, text);
+        return ErrorKind.INVALID_ARGUMENT.because(text);
     }
 
     private static RequestException failedPrecondition(String text) {
-        return new RequestException(ErrorKind.FAILED_PRECONDITION, text);
+        return ErrorKind.FAILED_PRECONDITION.because(text);
     }
 }

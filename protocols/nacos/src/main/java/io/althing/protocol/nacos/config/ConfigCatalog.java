@@ -10,7 +10,6 @@ import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.feature.config.state.model.Release;
 import io.althing.feature.config.state.model.ReleaseKind;
 import io.althing.platform.error.ErrorKind;
-import io.althing.platform.error.RequestException;
 import io.althing.protocol.nacos.wire.Messages;
 import io.althing.store.auth.Caller;
 import io.althing.store.data.Limit;
@@ -161,7 +160,7 @@ public record ConfigCatalog(NacosConfigs configs) {
     private static Release current(ConfigReader reader, NamespaceId id) {
         Release release = reader.release(id, reader.current(id).release());
         if (release == null) {
-            throw new RequestException(ErrorKind.NOT_FOUND, "config data not exist");
+            throw ErrorKind.NOT_FOUND.because("config data not exist");
         }
         return release;
     }

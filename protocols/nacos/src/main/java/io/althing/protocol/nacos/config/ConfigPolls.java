@@ -6,7 +6,6 @@ import io.althing.node.metrics.WaitingCallMetrics;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.ErrorKind;
-import io.althing.platform.error.RequestException;
 import io.althing.platform.read.Subscription;
 import io.althing.platform.waiting.FutureResponse;
 import io.althing.platform.waiting.WaitingCall;
@@ -63,10 +62,8 @@ public final class ConfigPolls {
                 .filter(file -> configs.mayRead(caller, file.id()))
                 .toList();
         if (readable.isEmpty()) {
-            throw new RequestException(
-                    ErrorKind.PERMISSION_DENIED,
-                    "the user may read none of these files: it needs READ for config/"
-                            + files.getFirst().id().path());
+            throw ErrorKind.PERMISSION_DENIED.because("the user may read none of these files: it needs READ for config/"
+                    + files.getFirst().id().path());
         }
         var result = new CompletableFuture<T>();
         WaitingCall<List<String>> call =
@@ -83,8 +80,7 @@ public final class ConfigPolls {
             // after that.
             last = last.thenComposeAsync(
                     _ -> result.isDone()
-                            ? CompletableFuture.failedFuture(
-                                    new RequestException(ErrorKind.CANCELLED, "the client has disconnected"))
+                            ? CompletableFuture.failedFuture(ErrorKind.CANCELLED.because("the client has disconnected"))
                             : compare(caller, client, file, false),
                     context.watchExecutor());
             reads.add(last);

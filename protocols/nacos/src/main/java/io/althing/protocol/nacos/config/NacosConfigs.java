@@ -246,8 +246,8 @@ public final class NacosConfigs {
         return access.read(caller, namespace, ConfigClient.NONE, 0)
                 .thenApply(config -> {
                     if (!NacosConfigFile.md5(config.file().text()).equals(md5)) {
-                        throw new RequestException(
-                                ErrorKind.FAILED_PRECONDITION, "the configuration has another MD5 sum: read it again");
+                        throw ErrorKind.FAILED_PRECONDITION.because(
+                                "the configuration has another MD5 sum: read it again");
                     }
                     boolean isInherited = !config.release().namespace().equals(namespace);
                     return isInherited ? 0 : config.release().revision();

@@ -16,7 +16,6 @@ import io.althing.platform.ProtocolContext;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestErrors;
-import io.althing.platform.error.RequestException;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.platform.usage.UsageInterceptor;
@@ -256,7 +255,7 @@ public final class GrpcServices {
             }
             return Messages.read(payload, ConnectionSetupRequest.class);
         } catch (IllegalArgumentException e) {
-            throw new RequestException(ErrorKind.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
+            throw ErrorKind.INVALID_ARGUMENT.because(String.valueOf(e.getMessage()));
         }
     }
 

@@ -31,8 +31,7 @@ public final class NacosAuthenticator {
     public Caller find(RouteAccess access, @Nullable String token, CertificateUser certificateUser, ClientMeter meter) {
         Caller caller = authentication.caller(token == null || token.isEmpty() ? null : token, certificateUser);
         if (caller.user() == null && !authentication.admits(access, caller)) {
-            throw new RequestException(
-                    ErrorKind.UNAUTHENTICATED,
+            throw ErrorKind.UNAUTHENTICATED.because(
                     "authentication is on: set the user name and the password of the client, or "
                             + authentication.howToAdmit());
         }

@@ -42,8 +42,7 @@ public final class Subscriptions<K> {
 
     /// Returns the error for a client that asks for more than [#MAX] subscriptions.
     public static RequestException tooMany() {
-        return new RequestException(
-                ErrorKind.RESOURCE_EXHAUSTED,
+        return ErrorKind.RESOURCE_EXHAUSTED.because(
                 "a connection can follow " + MAX + " files or services: use several connections");
     }
 

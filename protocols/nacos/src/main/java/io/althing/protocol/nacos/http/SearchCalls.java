@@ -3,7 +3,6 @@ package io.althing.protocol.nacos.http;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.feature.config.state.model.Release;
 import io.althing.platform.error.ErrorKind;
-import io.althing.platform.error.RequestException;
 import io.althing.protocol.nacos.config.ConfigCatalog;
 import io.althing.protocol.nacos.config.FileFilter;
 import io.althing.protocol.nacos.config.NacosConfigFile;
@@ -98,7 +97,7 @@ record SearchCalls(NacosConfigs configs, ConfigCatalog catalog) {
     private CompletableFuture<NacosHttpResponse> change(NacosHttpRequest call, Caller caller, long revision) {
         return catalog.history(caller, call.file(configs), revision, 0, 1).thenApply(found -> {
             if (found.items().isEmpty()) {
-                throw new RequestException(ErrorKind.NOT_FOUND, "the history of this file has no such entry");
+                throw ErrorKind.NOT_FOUND.because("the history of this file has no such entry");
             }
             return call.respond(entry(call, found.items().getFirst()));
         });

@@ -3,7 +3,6 @@ package io.althing.protocol.nacos.http;
 import com.alibaba.nacos.api.common.Constants;
 import com.alibaba.nacos.api.naming.pojo.Instance;
 import io.althing.platform.error.ErrorKind;
-import io.althing.platform.error.RequestException;
 import io.althing.protocol.nacos.naming.Naming;
 import io.althing.protocol.nacos.naming.ServiceId;
 import io.althing.store.auth.Caller;
@@ -106,10 +105,8 @@ record ServiceCalls(Naming naming) {
         ServiceId service = call.service();
         return naming.allInstances(caller, service).thenApply(all -> {
             if (all.isEmpty()) {
-                throw new RequestException(
-                        ErrorKind.NOT_FOUND,
-                        "the service has no instance, and a service exists only while it has"
-                                + " instances: register one");
+                throw ErrorKind.NOT_FOUND.because("the service has no instance, and a service exists only while it has"
+                        + " instances: register one");
             }
             Map<String, Object> clusters = new TreeMap<>();
             String clusterName = call.version() == 1 ? "name" : "clusterName";

@@ -2,7 +2,6 @@ package io.althing.protocol.nacos.http;
 
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestErrors;
-import io.althing.platform.error.RequestException;
 import io.althing.protocol.nacos.config.ConfigCatalog;
 import io.althing.protocol.nacos.config.NacosConfigs;
 import io.althing.protocol.nacos.naming.Naming;
@@ -71,8 +70,7 @@ record TenantCalls(ConfigCatalog catalog, Naming naming) {
         return tenants(caller).thenApply(all -> {
             var tenant = all.get(isPublic(call.tenant()) ? "" : call.tenant());
             if (tenant == null) {
-                throw new RequestException(
-                        ErrorKind.NOT_FOUND, "there is no such namespace, or the user may read nothing of it");
+                throw ErrorKind.NOT_FOUND.because("there is no such namespace, or the user may read nothing of it");
             }
             return call.respond(fields(call, tenant));
         });
@@ -107,8 +105,7 @@ record TenantCalls(ConfigCatalog catalog, Naming naming) {
                 .thenApply(_ -> call.done(true))
                 .exceptionallyCompose(error -> CompletableFuture.failedFuture(
                         isNew && RequestErrors.kindOf(error) == ErrorKind.FAILED_PRECONDITION
-                                ? new RequestException(
-                                        ErrorKind.ALREADY_EXISTS, "the namespace " + id + " exists already")
+                                ? ErrorKind.ALREADY_EXISTS.because("the namespace " + id + " exists already")
                                 : error));
     }
 

@@ -12,11 +12,9 @@ import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.feature.registry.state.model.InstanceState;
 import io.althing.feature.registry.state.model.ServiceInstance;
 import io.althing.node.Member;
-import io.althing.node.Outcome;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.error.ErrorKind;
-import io.althing.platform.error.RequestErrors;
-import io.althing.platform.error.RequestException;
+import io.althing.platform.error.Outcomes;
 import io.althing.platform.read.ReadPermission;
 import io.althing.platform.read.StateAccess;
 import io.althing.store.auth.Caller;
@@ -171,15 +169,8 @@ public final class Naming {
             // An overdue instance has lost its lease, and must register again to get a new lease.
             return CompletableFuture.completedFuture(!instance.isOverdue());
         }
-        var result = new CompletableFuture<Boolean>();
-        member.keepAlive(instance.lease(), outcome -> {
-            switch (outcome) {
-                case Outcome.Answered<Long>(Long ttlSeconds) -> result.complete(ttlSeconds > 0);
-                case Outcome.Unavailable<Long> unavailable ->
-                    result.completeExceptionally(RequestErrors.of(unavailable));
-            }
-        });
-        return result;
+        return Outcomes.<Long>of(done -> member.keepAlive(instance.lease(), done))
+                .thenApply(ttl -> ttl > 0);
     }
 
     /// Removes an instance. Does nothing if there is no such instance.
@@ -206,8 +197,8 @@ public final class Naming {
         var after = Instances.withHealth(before.definition(), isHealthy);
         if (!after.equals(before.definition())) {
             if (before.isOverdue()) {
-                throw new RequestException(
-                        ErrorKind.FAILED_PRECONDITION, "the instance has missed its heartbeats: register it again");
+                throw ErrorKind.FAILED_PRECONDITION.because(
+                        "the instance has missed its heartbeats: register it again");
             }
             operations.add(
                     new RegistryOperation.PutInstance(after, before.state(), before.lease(), found.changeRevision()));
@@ -240,8 +231,8 @@ public final class Naming {
 
     private static Registered<ServiceInstance> existing(RegistryView view, ServiceId service, Instance address) {
         return find(view, service, address)
-                .orElseThrow(() -> new RequestException(
-                        ErrorKind.NOT_FOUND, "the service has no instance with this ip, port and clusterName"));
+                .orElseThrow(() ->
+                        ErrorKind.NOT_FOUND.because("the service has no instance with this ip, port and clusterName"));
     }
 
     /// Finds an instance by host, port and cluster. The id cannot be used, because instances that

@@ -12,7 +12,6 @@ import io.althing.platform.ProtocolContext;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestErrors;
-import io.althing.platform.error.RequestException;
 import io.althing.platform.read.ReadPermission;
 import io.althing.protocol.nacos.connection.Connection;
 import io.althing.protocol.nacos.connection.Subscriptions;
@@ -106,8 +105,7 @@ final class Registrations implements AutoCloseable {
                 ServiceId service, Set<InstanceId> wanted, long ownLease, List<RegistryOperation> operations) {
             if (services.size() >= SERVICES_MAX && !services.containsKey(service)) {
                 // A failed change keeps its entry, because it may have been applied. So the quota is no bound.
-                throw new RequestException(
-                        ErrorKind.RESOURCE_EXHAUSTED,
+                throw ErrorKind.RESOURCE_EXHAUSTED.because(
                         "a connection can register " + SERVICES_MAX + " services: use several connections");
             }
             Set<InstanceId> all = ids();

@@ -15,7 +15,6 @@ import io.althing.platform.ProtocolContext;
 import io.althing.platform.TargetNetworks;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestErrors;
-import io.althing.platform.error.RequestException;
 import io.althing.platform.grpc.LeaseRules;
 import io.althing.platform.read.StateAccess;
 import io.althing.store.auth.Caller;
@@ -107,18 +106,16 @@ final class RegistryWrites {
             case TOO_LARGE ->
                 new IllegalArgumentException("too large: an instance can have 64 KiB of" + " metadata, and a batch "
                         + RegistryRequest.OPERATIONS_MAX + " instances");
-            case FULL -> refusal(refused.name());
+            case FULL -> ErrorKind.FAILED_PRECONDITION.because(refused.name());
             case TOO_MANY_SPELLINGS ->
                 new IllegalArgumentException(RegistryRequest.SPELLINGS_MAX + " services have the name \""
                         + refused.name() + "\" in other mixes of upper and lower case: use one of their spellings");
-            case NO_SUCH_LEASE -> refusal("the connection was lost: connect again");
-            case CHANGED -> refusal("another client has changed the instance at the same time: try again");
+            case NO_SUCH_LEASE -> ErrorKind.FAILED_PRECONDITION.because("the connection was lost: connect again");
+            case CHANGED ->
+                ErrorKind.FAILED_PRECONDITION.because(
+                        "another client has changed the instance at the same time: try again");
             case NO_SUCH_NODE, NO_SUCH_INSTANCE, NO_SUCH_CHECK, CHECK_IS_CRITICAL ->
-                refusal(refused.reason() + " " + refused.name());
+                ErrorKind.FAILED_PRECONDITION.because(refused.reason() + " " + refused.name());
         };
-    }
-
-    private static RequestException refusal(String text) {
-        return new RequestException(ErrorKind.FAILED_PRECONDITION, text);
     }
 }

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.althing.feature.redis.state.data.RedisTables;
 import io.althing.platform.CompetingTeams;
 import io.althing.platform.SoloServer;
+import io.althing.platform.endpoint.CertificateUser;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.ScopeHandler;
+import io.althing.platform.usage.ClientMeter;
 import io.althing.protocol.redis.channel.ChannelHub;
 import io.althing.store.auth.Caller;
 import io.althing.store.data.Bytes;
@@ -36,7 +38,11 @@ class QueuedMessagesTest {
     private static EmbeddedChannel queue(RedisEnvironment environment, Caller caller, int messages) {
         var channel = new EmbeddedChannel();
         ScopeHandler.ofConnection(channel, "connection", _ -> {});
-        RedisSession session = new RedisConnection(environment, new ClientConnection("127.0.0.1", ""), channel).session;
+        RedisSession session = new RedisConnection(
+                        environment,
+                        new ClientConnection("127.0.0.1", new CertificateUser("", 0), ClientMeter.NONE),
+                        channel)
+                .session;
         session.login = caller;
         Bytes name = Bytes.utf8("news");
         for (int i = 0; i < messages; i++) {

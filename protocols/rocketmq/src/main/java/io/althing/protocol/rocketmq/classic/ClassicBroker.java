@@ -2,6 +2,7 @@ package io.althing.protocol.rocketmq.classic;
 
 import io.althing.feature.messaging.service.ConnectedProducers;
 import io.althing.feature.messaging.service.MessagingAccess;
+import io.althing.node.transport.NettyChannels;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.permission.RouteAccess;
@@ -10,9 +11,7 @@ import io.althing.protocol.rocketmq.remoting.RemotingReply;
 import io.althing.protocol.rocketmq.remoting.RemotingRequest;
 import io.althing.protocol.rocketmq.remoting.RemotingResult;
 import io.althing.store.data.Limit;
-import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
-import io.netty.channel.ChannelInitializer;
 import io.netty.handler.timeout.IdleStateHandler;
 import java.util.List;
 import java.util.Map;
@@ -65,12 +64,10 @@ public final class ClassicBroker {
 
     public List<ChannelHandler> handlers(ClientConnection client) {
         return List.of(
-                new IdleStateHandler(IDLE_SECONDS_MAX, 0, 0), new RemotingCodec(), new ChannelInitializer<Channel>() {
-                    @Override
-                    protected void initChannel(Channel channel) {
-                        channel.pipeline().addLast(new ClassicConnection(ClassicBroker.this, client, channel));
-                    }
-                });
+                new IdleStateHandler(IDLE_SECONDS_MAX, 0, 0),
+                new RemotingCodec(),
+                NettyChannels.initializer(channel ->
+                        channel.pipeline().addLast(new ClassicConnection(ClassicBroker.this, client, channel))));
     }
 
     CompletableFuture<RemotingReply> serve(ClassicCall call) {

@@ -7,7 +7,6 @@ import io.althing.platform.endpoint.HttpExchange;
 import io.althing.platform.endpoint.HttpRoute;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestErrors;
-import io.althing.platform.error.RequestException;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.store.auth.Caller;
 import io.netty.handler.codec.http.QueryStringDecoder;
@@ -40,11 +39,10 @@ public final class AccessKeyPage {
 
     private String secret(Caller caller, String name) {
         if (!member.store().auth().isEnabled()) {
-            throw new RequestException(
-                    ErrorKind.FAILED_PRECONDITION, "authentication is off: clients need no access key");
+            throw ErrorKind.FAILED_PRECONDITION.because("authentication is off: clients need no access key");
         }
         if (caller.isAnonymous()) {
-            throw new RequestException(ErrorKind.UNAUTHENTICATED, "secrets are shown only after a login");
+            throw ErrorKind.UNAUTHENTICATED.because("secrets are shown only after a login");
         }
         // This secret would outlast the token of the caller.
         if (!name.equals(caller.user()) || caller.token() != 0) {
@@ -55,7 +53,7 @@ public final class AccessKeyPage {
         RequestErrors.throwIfFailed(RouteAccess.USER.check(auth, caller));
         var user = auth.user(name);
         if (user == null || !user.hasPassword()) {
-            throw new RequestException(ErrorKind.NOT_FOUND, "there is no user " + name + " with a password");
+            throw ErrorKind.NOT_FOUND.because("there is no user " + name + " with a password");
         }
         return SigningSecrets.secretOf(user);
     }

@@ -10,7 +10,6 @@ import io.althing.platform.ProtocolContext;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.controller.ControllerContext;
 import io.althing.platform.error.ErrorKind;
-import io.althing.platform.error.RequestException;
 import io.althing.platform.read.ChangeFeed;
 import io.althing.platform.waiting.WaitingCall;
 import io.althing.store.watch.WatchHub;
@@ -55,8 +54,8 @@ final class SecondPhase {
     /// an outcome.
     CompletableFuture<GlobalStatus> await(String xid) {
         return read(xid)
-                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                        new RequestException(ErrorKind.UNAVAILABLE, "the transaction cannot be read")))
+                .exceptionallyCompose(failure ->
+                        CompletableFuture.failedFuture(ErrorKind.UNAVAILABLE.because("the transaction cannot be read")))
                 .thenCompose(first ->
                         first.isFinal() ? CompletableFuture.completedFuture(first.status()) : follow(xid, first));
     }

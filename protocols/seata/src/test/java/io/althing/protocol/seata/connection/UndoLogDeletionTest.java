@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.SoloMember;
 import io.althing.platform.TestOptions;
+import io.althing.platform.endpoint.CertificateUser;
 import io.althing.platform.endpoint.ClientConnection;
+import io.althing.platform.usage.ClientMeter;
 import io.althing.store.command.AuthChange;
 import io.althing.store.data.Bytes;
 import io.netty.buffer.ByteBuf;
@@ -36,7 +38,9 @@ class UndoLogDeletionTest {
                     .map(user -> {
                         var channel = new EmbeddedChannel();
                         var connection = new ClientConnectionHandler(
-                                environment, new ClientConnection("127.0.0.1", user), channel);
+                                environment,
+                                new ClientConnection("127.0.0.1", new CertificateUser(user, 0), ClientMeter.NONE),
+                                channel);
                         environment.participants().add(connection, List.of("jdbc:h2:mem:bank"));
                         return channel;
                     })
@@ -59,7 +63,10 @@ class UndoLogDeletionTest {
             member.leaderId = SoloMember.ID + 1;
             var environment = SeataEnvironment.start(context);
             var channel = new EmbeddedChannel();
-            var connection = new ClientConnectionHandler(environment, new ClientConnection("127.0.0.1", ""), channel);
+            var connection = new ClientConnectionHandler(
+                    environment,
+                    new ClientConnection("127.0.0.1", new CertificateUser("", 0), ClientMeter.NONE),
+                    channel);
             environment.participants().add(connection, List.of("jdbc:h2:mem:bank", "reserve"));
 
             environment.participants().deleteOldUndoLogs();

@@ -1,9 +1,6 @@
 package io.althing.client.transaction.jdbc;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
+import io.althing.api.mapping.PackagedFiles;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -20,7 +17,9 @@ public final class JdbcSchema {
     public static void create(DataSource dataSource) throws SQLException {
         try (Connection connection = dataSource.getConnection();
                 Statement statement = connection.createStatement()) {
-            for (String each : read(Dialect.of(connection).script()).split(";\\s*")) {
+            for (String each : PackagedFiles.text(
+                            JdbcSchema.class, Dialect.of(connection).script())
+                    .split(";\\s*")) {
                 if (!each.isBlank()) {
                     statement.execute(each);
                 }
@@ -28,17 +27,6 @@ public final class JdbcSchema {
             if (!connection.getAutoCommit()) {
                 connection.commit();
             }
-        }
-    }
-
-    private static String read(String script) {
-        try (InputStream in = JdbcSchema.class.getResourceAsStream(script)) {
-            if (in == null) {
-                throw new IllegalStateException("the jar of althing-client lacks " + script);
-            }
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 }

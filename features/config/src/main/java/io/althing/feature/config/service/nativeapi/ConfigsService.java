@@ -89,20 +89,24 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
         UnaryResponses.respond(call, () -> request.apply(caller));
     }
 
-    private CompletableFuture<ConfigChangeResponse> change(
-            Caller caller, String reason, long number, Message sent, ConfigOperation operation) {
-        return change(caller, reason, number, sent, List.of(operation));
-    }
-
     /// @param number the number that identifies the request across retries; 0 for none
-    private CompletableFuture<ConfigChangeResponse> change(
-            Caller caller, String reason, long number, Message sent, List<? extends ConfigOperation> operations) {
-        if (operations.isEmpty()) {
-            throw new IllegalArgumentException("the request names no namespace");
-        }
-        return access.write(caller, reason, number, sent, operations)
-                .thenApply(revision ->
-                        ConfigChangeResponse.newBuilder().setRevision(revision).build());
+    /// @param parse builds the operations from the request, and throws if the request is not valid
+    private void change(
+            StreamObserver<ConfigChangeResponse> call,
+            String reason,
+            long number,
+            Message sent,
+            Function<Caller, List<? extends ConfigOperation>> parse) {
+        respond(call, caller -> {
+            var operations = parse.apply(caller);
+            if (operations.isEmpty()) {
+                throw new IllegalArgumentException("the request names no namespace");
+            }
+            return access.write(caller, reason, number, sent, operations)
+                    .thenApply(revision -> ConfigChangeResponse.newBuilder()
+                            .setRevision(revision)
+                            .build());
+        });
     }
 
     @Override
@@ -129,47 +133,37 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
 
     @Override
     public void report(ReportConfigRequest request, StreamObserver<ConfigChangeResponse> call) {
-        respond(call, caller -> {
+        change(call, "", 0, request, caller -> {
             var client = ConfigMessages.client(request.getClient(), caller);
             if (client.isTooLong()) {
                 throw new IllegalArgumentException("the client's id, address, zone and labels together have more than "
                         + ConfigClient.LENGTH_MAX + " characters: shorten them");
             }
-            return change(
-                    caller,
-                    "",
-                    0,
-                    request,
-                    request.getReleasesList().stream()
-                            .map(each -> new ConfigOperation.Report(
-                                    ConfigMessages.namespace(each.getSource().getNamespace()),
-                                    client,
-                                    each.getSource().getRelease(),
-                                    ConfigMessages.STATUS.apply(each.getStatus()),
-                                    each.getMessage(),
-                                    request.getLease()))
-                            .toList());
+            return request.getReleasesList().stream()
+                    .map(each -> new ConfigOperation.Report(
+                            ConfigMessages.namespace(each.getSource().getNamespace()),
+                            client,
+                            each.getSource().getRelease(),
+                            ConfigMessages.STATUS.apply(each.getStatus()),
+                            each.getMessage(),
+                            request.getLease()))
+                    .toList();
         });
     }
 
     @Override
     public void publish(PublishConfigRequest request, StreamObserver<ConfigChangeResponse> call) {
-        respond(call, caller -> {
+        change(call, request.getReason(), request.getRequest(), request, _ -> {
             for (var each : request.getConfigsList()) {
                 RequiredField.check(each.hasFile(), "file", "the format and text of the file");
             }
-            return change(
-                    caller,
-                    request.getReason(),
-                    request.getRequest(),
-                    request,
-                    request.getConfigsList().stream()
-                            .map(each -> new ConfigOperation.Publish(
-                                    ConfigMessages.namespace(each.getNamespace()),
-                                    ConfigMessages.file(each.getFile()),
-                                    each.hasIfRelease() ? each.getIfRelease() : ConfigOperation.ANY,
-                                    0))
-                            .toList());
+            return request.getConfigsList().stream()
+                    .map(each -> new ConfigOperation.Publish(
+                            ConfigMessages.namespace(each.getNamespace()),
+                            ConfigMessages.file(each.getFile()),
+                            each.hasIfRelease() ? each.getIfRelease() : ConfigOperation.ANY,
+                            0))
+                    .toList();
         });
     }
 
@@ -188,81 +182,59 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
 
     @Override
     public void rollback(RollbackConfigRequest request, StreamObserver<ConfigChangeResponse> call) {
-        respond(
+        change(
                 call,
-                caller -> change(
-                        caller,
-                        request.getReason(),
-                        request.getRequest(),
-                        request,
-                        request.getConfigsList().stream()
-                                .map(each -> new ConfigOperation.RollBack(
-                                        ConfigMessages.namespace(each.getNamespace()),
-                                        each.getRelease(),
-                                        each.hasIfRelease() ? each.getIfRelease() : ConfigOperation.ANY))
-                                .toList()));
+                request.getReason(),
+                request.getRequest(),
+                request,
+                _ -> request.getConfigsList().stream()
+                        .map(each -> new ConfigOperation.RollBack(
+                                ConfigMessages.namespace(each.getNamespace()),
+                                each.getRelease(),
+                                each.hasIfRelease() ? each.getIfRelease() : ConfigOperation.ANY))
+                        .toList());
     }
 
     @Override
     public void remove(RemoveConfigRequest request, StreamObserver<ConfigChangeResponse> call) {
-        respond(
-                call,
-                caller -> change(
-                        caller,
-                        request.getReason(),
-                        request.getRequest(),
-                        request,
-                        new ConfigOperation.Remove(
-                                ConfigMessages.namespace(request.getNamespace()),
-                                request.hasIfRelease() ? request.getIfRelease() : ConfigOperation.ANY)));
+        change(call, request.getReason(), request.getRequest(), request, _ -> {
+            var id = ConfigMessages.namespace(request.getNamespace());
+            return List.of(new ConfigOperation.Remove(
+                    id, request.hasIfRelease() ? request.getIfRelease() : ConfigOperation.ANY));
+        });
     }
 
     @Override
     public void startCanary(StartCanaryRequest request, StreamObserver<ConfigChangeResponse> call) {
-        respond(call, caller -> {
+        change(call, request.getReason(), request.getRequest(), request, _ -> {
             RequiredField.check(request.hasFile(), "file", "the format and text of the file");
             RequiredField.check(request.hasRule(), "rule", "the clients that get the canary");
-            return change(
-                    caller,
-                    request.getReason(),
-                    request.getRequest(),
-                    request,
-                    ConfigMessages.START_CANARY.apply(request));
+            return List.of(ConfigMessages.START_CANARY.apply(request));
         });
     }
 
     @Override
     public void changeCanary(ChangeCanaryRequest request, StreamObserver<ConfigChangeResponse> call) {
-        respond(call, caller -> {
+        change(call, request.getReason(), request.getRequest(), request, _ -> {
             RequiredField.check(request.hasRule(), "rule", "the clients that get the canary");
-            return change(
-                    caller,
-                    request.getReason(),
-                    request.getRequest(),
-                    request,
-                    new ConfigOperation.ChangeCanaryRule(
-                            ConfigMessages.namespace(request.getNamespace()),
-                            ConfigMessages.canary(request.getName()),
-                            ConfigMessages.RULE.apply(request.getRule())));
+            return List.of(new ConfigOperation.ChangeCanaryRule(
+                    ConfigMessages.namespace(request.getNamespace()),
+                    ConfigMessages.canary(request.getName()),
+                    ConfigMessages.RULE.apply(request.getRule())));
         });
     }
 
     @Override
     public void endCanary(EndCanaryRequest request, StreamObserver<ConfigChangeResponse> call) {
-        respond(call, caller -> {
+        change(call, request.getReason(), request.getRequest(), request, _ -> {
             RequiredField.check(
                     request.hasPromote(),
                     "promote",
                     "true to release the canary for all clients, or to false to withdraw it");
-            return change(
-                    caller,
-                    request.getReason(),
-                    request.getRequest(),
-                    request,
-                    new ConfigOperation.EndCanary(
-                            ConfigMessages.namespace(request.getNamespace()),
-                            ConfigMessages.canary(request.getName()),
-                            request.getPromote()));
+            return List.of(new ConfigOperation.EndCanary(
+                    ConfigMessages.namespace(request.getNamespace()),
+                    ConfigMessages.canary(request.getName()),
+                    request.getPromote()));
         });
     }
 
@@ -276,62 +248,38 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
 
     @Override
     public void deleteDraft(DeleteDraftRequest request, StreamObserver<ConfigChangeResponse> call) {
-        respond(
-                call,
-                caller -> change(
-                        caller,
-                        "",
-                        request.getRequest(),
-                        request,
-                        new ConfigOperation.DeleteDraft(
-                                ConfigMessages.namespace(request.getNamespace()), request.getDraft())));
+        change(call, "", request.getRequest(), request, _ -> {
+            var id = ConfigMessages.namespace(request.getNamespace());
+            return List.of(new ConfigOperation.DeleteDraft(id, request.getDraft()));
+        });
     }
 
     @Override
     public void reviewDraft(ReviewDraftRequest request, StreamObserver<ConfigChangeResponse> call) {
-        respond(call, caller -> {
+        change(call, request.getComment(), request.getRequest(), request, _ -> {
             RequiredField.check(request.hasApprove(), "approve", "true to approve the draft, or to false to reject it");
-            return change(
-                    caller,
-                    request.getComment(),
-                    request.getRequest(),
-                    request,
-                    new ConfigOperation.ReviewDraft(
-                            ConfigMessages.namespace(request.getNamespace()),
-                            request.getDraft(),
-                            request.getApprove()));
+            return List.of(new ConfigOperation.ReviewDraft(
+                    ConfigMessages.namespace(request.getNamespace()), request.getDraft(), request.getApprove()));
         });
     }
 
     @Override
     public void releaseDraft(ReleaseDraftRequest request, StreamObserver<ConfigChangeResponse> call) {
-        respond(
-                call,
-                caller -> change(
-                        caller,
-                        request.getReason(),
-                        request.getRequest(),
-                        request,
-                        new ConfigOperation.ReleaseDraft(
-                                ConfigMessages.namespace(request.getNamespace()),
-                                request.getDraft(),
-                                clock.get().toClusterMillis(request.getAtMillis(), 0),
-                                0)));
+        change(call, request.getReason(), request.getRequest(), request, _ -> {
+            var id = ConfigMessages.namespace(request.getNamespace());
+            return List.of(new ConfigOperation.ReleaseDraft(
+                    id, request.getDraft(), clock.get().toClusterMillis(request.getAtMillis(), 0), 0));
+        });
     }
 
     @Override
     public void putSettings(PutNamespaceSettingsRequest request, StreamObserver<ConfigChangeResponse> call) {
-        respond(call, caller -> {
+        change(call, request.getReason(), request.getRequest(), request, _ -> {
             RequiredField.check(request.hasSettings(), "settings", "all settings that the namespace shall have");
-            return change(
-                    caller,
-                    request.getReason(),
-                    request.getRequest(),
-                    request,
-                    new ConfigOperation.PutSettings(
-                            ConfigMessages.namespace(request.getNamespace()),
-                            ConfigMessages.SETTINGS.apply(request.getSettings()),
-                            request.hasIfRevision() ? request.getIfRevision() : ConfigOperation.ANY));
+            return List.of(new ConfigOperation.PutSettings(
+                    ConfigMessages.namespace(request.getNamespace()),
+                    ConfigMessages.SETTINGS.apply(request.getSettings()),
+                    request.hasIfRevision() ? request.getIfRevision() : ConfigOperation.ANY));
         });
     }
 

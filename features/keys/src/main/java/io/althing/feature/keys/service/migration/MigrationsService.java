@@ -29,8 +29,8 @@ import io.althing.feature.keys.state.migration.MigrationOperation;
 import io.althing.feature.keys.state.migration.MigrationPhase;
 import io.althing.feature.keys.state.migration.MigrationRecord;
 import io.althing.node.Member;
-import io.althing.node.Outcome;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.error.Outcomes;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.feature.Features;
 import io.althing.platform.grpc.ModuleRequests;
@@ -371,15 +371,7 @@ public final class MigrationsService extends MigrationsGrpc.MigrationsImplBase {
     }
 
     private CompletableFuture<CommandResult> send(Command command) {
-        var result = new CompletableFuture<CommandResult>();
-        member.write(command, outcome -> {
-            switch (outcome) {
-                case Outcome.Answered<CommandResult>(var answer) -> result.complete(answer);
-                case Outcome.Unavailable<CommandResult> unavailable ->
-                    result.completeExceptionally(RequestErrors.of(unavailable));
-            }
-        });
-        return result;
+        return Outcomes.of(done -> member.write(command, done));
     }
 
     private static WriteMigrationItemsResponse response(MigrationTarget target, CommandResult result) {

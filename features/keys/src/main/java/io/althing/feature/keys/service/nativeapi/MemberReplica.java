@@ -20,7 +20,6 @@ import io.althing.platform.ProtocolContext;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestErrors;
-import io.althing.platform.error.RequestException;
 import io.althing.platform.metrics.MetricsSource;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.read.Consistency;
@@ -145,8 +144,7 @@ public final class MemberReplica implements KeysReplica, MetricsSource {
                         return CompletableFuture.completedFuture(true);
                     }
                     if (aheadMillis > KeysLimits.TEAM_SKEW_MILLIS_MAX) {
-                        throw new RequestException(
-                                ErrorKind.INVALID_ARGUMENT,
+                        throw ErrorKind.INVALID_ARGUMENT.because(
                                 "the timestamp is more than 2 s after this cluster's time:"
                                         + " check the clocks of all clusters");
                     }

@@ -3,18 +3,15 @@ package io.althing.feature.kubernetes.builtin.defaults;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.api.mapping.PackagedFiles;
 import io.althing.feature.kubernetes.builtin.field.ObjectField;
 import io.althing.feature.kubernetes.builtin.field.SchemaWalk;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.schema.TypeSchema;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
-import java.util.Objects;
 
 /// Sets the defaults of a built-in object. They have three sources: the schema, the constants in
 /// `defaults.json`, and code for the defaults that depend on other fields.
@@ -177,10 +174,6 @@ public final class KindDefaults {
     }
 
     private static JsonNode readConstants() {
-        try (InputStream file = Objects.requireNonNull(KindDefaults.class.getResourceAsStream("defaults.json"))) {
-            return ObjectJson.parse(file.readAllBytes());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return ObjectJson.parse(PackagedFiles.bytes(KindDefaults.class, "defaults.json"));
     }
 }

@@ -1,15 +1,11 @@
 package io.althing.feature.kubernetes.builtin.rules;
 
+import io.althing.api.mapping.PackagedFiles;
 import io.althing.feature.kubernetes.builtin.field.ObjectField;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 
 /// The validation rules of the built-in types, as the text files of this package state them. A
 /// line without indentation names types, and each indented line below it is a rule for these types:
@@ -60,14 +56,10 @@ public final class FieldRules {
     /// Returns the lines of a file without comments. A line with four spaces of indentation is
     /// joined to the line before it.
     private static List<String> lines(String name) {
-        try (InputStream file = Objects.requireNonNull(FieldRules.class.getResourceAsStream(name + ".txt"))) {
-            return new String(file.readAllBytes(), StandardCharsets.UTF_8)
-                    .replace("\n    ", " ")
-                    .lines()
-                    .filter(line -> !line.isBlank() && !line.strip().startsWith("#"))
-                    .toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return PackagedFiles.text(FieldRules.class, name + ".txt")
+                .replace("\n    ", " ")
+                .lines()
+                .filter(line -> !line.isBlank() && !line.strip().startsWith("#"))
+                .toList();
     }
 }

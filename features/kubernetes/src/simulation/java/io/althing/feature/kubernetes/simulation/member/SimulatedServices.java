@@ -22,6 +22,8 @@ import io.althing.simulation.cluster.SimMember;
 import io.althing.simulation.cluster.SimScheduler;
 import io.althing.store.StoreView;
 import io.althing.store.command.ModuleResponse;
+import io.althing.store.memory.HeapShare;
+import io.althing.store.memory.MemoryPools;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -73,7 +75,9 @@ public final class SimulatedServices implements SimMember.Provider {
                 () -> codec,
                 local -> StandardRules.of(member.member(), local, WebhookTransport.NONE, new IgnoredFailures()));
         var link = new SimulatedLink(scheduler, member, member.incarnation(), random);
-        return new Started(member.incarnation(), new ObjectService(objects, _ -> link));
+        return new Started(
+                member.incarnation(),
+                new ObjectService(objects, _ -> link, new MemoryPools().get(HeapShare.KUBERNETES_OBJECTS)));
     }
 
     /// Runs the requests of clients in one incarnation of a member, and drops them once that

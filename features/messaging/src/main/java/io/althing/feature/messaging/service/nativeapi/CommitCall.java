@@ -8,9 +8,9 @@ import io.althing.feature.messaging.service.MessagingAccess;
 import io.althing.feature.messaging.state.MessagingResponse;
 import io.althing.feature.messaging.state.MessagingResponse.Published;
 import io.althing.feature.messaging.state.model.MessagingRefusal;
-import io.althing.node.Outcome;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.Outcomes;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.error.RequestException;
 import io.althing.platform.grpc.ModuleRequests;
@@ -54,15 +54,7 @@ public final class CommitCall {
     }
 
     private static CompletableFuture<CommandResult> write(ProtocolContext context, Command command) {
-        var result = new CompletableFuture<CommandResult>();
-        context.member().write(command, outcome -> {
-            switch (outcome) {
-                case Outcome.Answered<CommandResult>(var answer) -> result.complete(answer);
-                case Outcome.Unavailable<CommandResult> unavailable ->
-                    result.completeExceptionally(RequestErrors.of(unavailable));
-            }
-        });
-        return result;
+        return Outcomes.of(done -> context.member().write(command, done));
     }
 
     /// Proposes a request, and converts its result.
@@ -111,8 +103,7 @@ public final class CommitCall {
             if (each instanceof CommandResult.ModuleResult(var _, MessagingResponse response)
                     && response.results().stream()
                             .anyMatch(result -> result instanceof Published published && published.isRepeated())) {
-                throw new RequestException(
-                        ErrorKind.INTERNAL,
+                throw ErrorKind.INTERNAL.because(
                         "the commit was applied without the messages whose `producer` and `sequence` were used"
                                 + " before: send them with new numbers if they are new. From feature level 2 on,"
                                 + " such a commit changes nothing");

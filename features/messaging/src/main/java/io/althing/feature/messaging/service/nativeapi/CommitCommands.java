@@ -22,7 +22,6 @@ import io.althing.node.ClockStatus;
 import io.althing.node.Member;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.error.ErrorKind;
-import io.althing.platform.error.RequestException;
 import io.althing.platform.grpc.ByteStrings;
 import io.althing.platform.grpc.RequiredField;
 import io.althing.store.auth.Caller;
@@ -61,8 +60,7 @@ public record CommitCommands(ClockStatus clock, int featureLevel, SagaStarts sag
     public CompletableFuture<List<Command>> convert(Caller caller, CommitRequest request, long outerDigest) {
         boolean isSecondLevel = featureLevel >= FeatureLevel.SECOND;
         if (!isSecondLevel && !request.getProducer().isEmpty()) {
-            throw new RequestException(
-                    ErrorKind.FAILED_PRECONDITION,
+            throw ErrorKind.FAILED_PRECONDITION.because(
                     "a commit with a number needs feature level 2: finish the upgrade of all members");
         }
         var commands = new ArrayList<Command>();

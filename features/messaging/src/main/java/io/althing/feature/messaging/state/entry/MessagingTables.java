@@ -24,11 +24,7 @@ public final class MessagingTables {
     /// @param isDeleted whether the topic was deleted and its messages are still being removed
     /// @param orderQueues the number of queues over which order keys are spread; 0 for all queues.
     ///     It stays when queues are added, so that no message overtakes an earlier one with its key
-    public record TopicEntry(Topic topic, boolean isDeleted, int orderQueues) {
-        public TopicEntry(Topic topic, boolean isDeleted) {
-            this(topic, isDeleted, 0);
-        }
-    }
+    public record TopicEntry(Topic topic, boolean isDeleted, int orderQueues) {}
 
     public record QueueKey(String topic, int queue) {}
 

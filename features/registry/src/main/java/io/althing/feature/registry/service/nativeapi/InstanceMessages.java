@@ -1,5 +1,6 @@
 package io.althing.feature.registry.service.nativeapi;
 
+import io.althing.api.mapping.Mapping;
 import io.althing.api.v1.HealthCheck;
 import io.althing.api.v1.InstanceHealth;
 import io.althing.feature.registry.service.SharedNodes;
@@ -21,6 +22,9 @@ import java.util.function.LongUnaryOperator;
 
 /// Converts between the registry's records and their gRPC messages.
 final class InstanceMessages {
+    private static final Mapping<InstanceState, io.althing.api.v1.InstanceState> STATE =
+            Mapping.of(InstanceState.class, io.althing.api.v1.InstanceState.class);
+    private static final Mapping<Health, InstanceHealth> HEALTH = Mapping.of(Health.class, InstanceHealth.class);
     /// The prefix of the names of shared nodes. Programs without a node of their own share one node
     /// per service, so that they need only the permission for the service.
     private static final String PROGRAMS = "sdk-";
@@ -95,12 +99,7 @@ final class InstanceMessages {
     }
 
     private static io.althing.api.v1.InstanceState message(InstanceState state) {
-        return switch (state) {
-            case UP -> io.althing.api.v1.InstanceState.UP;
-            case STARTING -> io.althing.api.v1.InstanceState.STARTING;
-            case DRAINING -> io.althing.api.v1.InstanceState.DRAINING;
-            case DOWN -> io.althing.api.v1.InstanceState.DOWN;
-        };
+        return STATE.apply(state);
     }
 
     static Health health(InstanceHealth message) {
@@ -113,11 +112,7 @@ final class InstanceMessages {
     }
 
     static InstanceHealth message(Health health) {
-        return switch (health) {
-            case PASSING -> InstanceHealth.PASSING;
-            case WARNING -> InstanceHealth.WARNING;
-            case CRITICAL -> InstanceHealth.CRITICAL;
-        };
+        return HEALTH.apply(health);
     }
 
     /// Returns the id of one of an instance's checks.

@@ -1,5 +1,6 @@
 package io.althing.feature.tasks.service.nativeapi;
 
+import io.althing.api.mapping.Mapping;
 import io.althing.api.v1.ActorDefinition;
 import io.althing.api.v1.PlacementDefinition;
 import io.althing.api.v1.ResourceBundle;
@@ -25,6 +26,18 @@ import java.util.TreeMap;
 
 /// Converts between the messages of `tasks.proto` and the stored rows.
 final class TaskMessages {
+    private static final Mapping<ActorDefinition, ActorSpec> SPEC = Mapping.of(ActorDefinition.class, ActorSpec.class)
+            .compute("resources", actor -> parts(actor.getResourcesMap()));
+    private static final Mapping<Offer, TaskNode> NODE = Mapping.of(Offer.class, TaskNode.class)
+            .omit("id")
+            .compute("resources", offer -> amounts(offer.resources()));
+    private static final Mapping<Actor, TaskActor> ACTOR = Mapping.of(Actor.class, TaskActor.class)
+            .copy("definition", "spec")
+            .using(Mapping.of(ActorSpec.class, ActorDefinition.class)
+                    .omit("id")
+                    .compute("pool", spec -> TaskPools.nameOf(spec.pool()))
+                    .compute("resources", spec -> amounts(spec.resources())));
+
     private TaskMessages() {}
 
     private static SortedMap<String, Long> parts(Map<String, Double> amounts) {
@@ -51,21 +64,7 @@ final class TaskMessages {
     }
 
     static ActorSpec spec(ActorDefinition actor, String pool) {
-        return new ActorSpec(
-                actor.getJob(),
-                actor.getNamespace(),
-                actor.getName(),
-                actor.getClassName(),
-                actor.getDetached(),
-                actor.getOwner(),
-                actor.getPreferredNode(),
-                parts(actor.getResourcesMap()),
-                actor.getGroup(),
-                actor.getBundle(),
-                actor.getMaxRestarts(),
-                actor.getMaxTaskRetries(),
-                actor.getMaxPendingCalls(),
-                pool);
+        return SPEC.apply(actor.toBuilder().setPool(pool).build());
     }
 
     static GroupSpec spec(PlacementDefinition group, String pool) {
@@ -113,14 +112,7 @@ final class TaskMessages {
     }
 
     private static TaskNode node(String id, Offer offer) {
-        return TaskNode.newBuilder()
-                .setId(id)
-                .setName(offer.name())
-                .setAddress(offer.address())
-                .setDirectory(offer.directory())
-                .putAllResources(amounts(offer.resources()))
-                .putAllLabels(offer.labels())
-                .build();
+        return NODE.apply(offer).toBuilder().setId(id).build();
     }
 
     static TaskJob job(int id, Job job) {
@@ -135,32 +127,9 @@ final class TaskMessages {
     }
 
     private static TaskActor actor(String id, Actor actor) {
-        ActorSpec spec = actor.spec();
-        return TaskActor.newBuilder()
-                .setDefinition(ActorDefinition.newBuilder()
-                        .setId(id)
-                        .setPool(TaskPools.nameOf(spec.pool()))
-                        .setJob(spec.job())
-                        .setNamespace(spec.namespace())
-                        .setName(spec.name())
-                        .setClassName(spec.className())
-                        .setDetached(spec.isDetached())
-                        .setOwner(spec.owner())
-                        .setPreferredNode(spec.preferredNode())
-                        .putAllResources(amounts(spec.resources()))
-                        .setGroup(spec.group())
-                        .setBundle(spec.bundle())
-                        .setMaxRestarts(spec.maxRestarts())
-                        .setMaxTaskRetries(spec.maxTaskRetries())
-                        .setMaxPendingCalls(spec.maxPendingCalls()))
-                .setPhase(TaskActor.Phase.valueOf(actor.phase().name()))
-                .setIncarnation(actor.incarnation())
-                .setRestarts(actor.restarts())
-                .setNode(actor.node())
-                .setBundle(actor.bundle())
-                .setAddress(actor.address())
-                .setReason(actor.reason())
-                .build();
+        var message = ACTOR.apply(actor).toBuilder();
+        message.getDefinitionBuilder().setId(id);
+        return message.build();
     }
 
     private static TaskPlacementGroup group(String id, Group group) {

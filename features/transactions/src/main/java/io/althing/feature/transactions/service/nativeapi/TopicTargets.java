@@ -6,7 +6,6 @@ import io.althing.feature.messaging.state.model.TopicType;
 import io.althing.feature.transactions.state.model.BranchCall;
 import io.althing.feature.transactions.state.model.BranchSpec;
 import io.althing.platform.error.ErrorKind;
-import io.althing.platform.error.RequestException;
 import io.althing.store.auth.Caller;
 import java.util.List;
 import java.util.Objects;
@@ -47,8 +46,7 @@ final class TopicTargets {
         if (topic != null
                 && access.mayWrite(caller, name)
                 && !topic.accepts(hasKey ? TopicType.ORDERED : TopicType.NORMAL)) {
-            throw new RequestException(
-                    ErrorKind.INVALID_ARGUMENT,
+            throw ErrorKind.INVALID_ARGUMENT.because(
                     "the topic " + name + " does not accept this message " + (hasKey ? "with" : "without")
                             + " an order key: change the key or the target; ctl topic list shows its type");
         }

@@ -40,7 +40,6 @@ import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestErrors;
-import io.althing.platform.error.RequestException;
 import io.althing.platform.grpc.RequiredField;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.platform.metrics.MetricsSource;
@@ -239,8 +238,7 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
         Caller caller = AuthenticationInterceptor.currentCaller();
         List<String> ids = request.getIdsList();
         if (ids.isEmpty() || ids.size() > TransactionChanges.BATCH_MAX) {
-            call.onError(new RequestException(
-                    ErrorKind.INVALID_ARGUMENT,
+            call.onError(ErrorKind.INVALID_ARGUMENT.because(
                     "name 1 to " + TransactionChanges.BATCH_MAX + " transactions in `ids`, not " + ids.size()));
             return;
         }
