@@ -3,10 +3,12 @@ package io.althing.api.mapping;
 import java.lang.System.Logger.Level;
 import java.util.Arrays;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Observes and classifies the failures of futures whose result no caller waits for. A future
 /// stores the exception of its callback, so a bug in a callback would otherwise leave no trace.
@@ -66,5 +68,14 @@ public final class StageFailures {
         return failure instanceof CompletionException && failure.getCause() != null
                 ? cause(failure.getCause())
                 : failure;
+    }
+
+    /// Completes a future with the result of another stage: its failure, or else its value.
+    public static <T> void forward(CompletableFuture<T> future, @Nullable T value, @Nullable Throwable failure) {
+        if (failure == null) {
+            future.complete(value);
+        } else {
+            future.completeExceptionally(failure);
+        }
     }
 }

@@ -9,6 +9,7 @@ import io.althing.platform.error.RequestException;
 import io.althing.platform.grpc.DeferredCall;
 import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.grpc.GrpcMethodPolicy;
+import io.althing.platform.grpc.UnaryResponses;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.platform.usage.ClientMeter;
 import io.althing.platform.usage.UsageInterceptor;
@@ -29,11 +30,13 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.Status;
 import io.grpc.inprocess.InProcessSocketAddress;
+import io.grpc.stub.StreamObserver;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.InstantSource;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Identifies the caller of a gRPC call. It uses the token in the metadata `token` or
@@ -86,6 +89,12 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
     /// in the handler, not in a later callback, which would see an anonymous caller.
     public static Caller currentCaller() {
         return IDENTITY.get().caller;
+    }
+
+    /// Works like [UnaryResponses#respond], and passes the current caller to the request.
+    public static <T> void respondToCaller(StreamObserver<T> call, Function<Caller, CompletableFuture<T>> request) {
+        Caller caller = currentCaller();
+        UnaryResponses.respond(call, () -> request.apply(caller));
     }
 
     /// Returns the client's address during a login call. It is empty in other calls, and if the

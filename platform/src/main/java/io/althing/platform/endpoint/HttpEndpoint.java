@@ -32,8 +32,4 @@ public record HttpEndpoint(
             List<? extends RoutePattern> routes) {
         this(listen, bodyBytesMax, handler, routes, false, "");
     }
-    /// Creates an endpoint that declares no routes, for a handler without an [HttpRouter].
-    public HttpEndpoint(ProtocolSetting<List<ListenUrl>> listen, int bodyBytesMax, Consumer<HttpExchange> handler) {
-        this(listen, bodyBytesMax, handler, List.of());
-    }
 }

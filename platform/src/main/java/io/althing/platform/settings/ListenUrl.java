@@ -1,7 +1,9 @@
 package io.althing.platform.settings;
 
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -73,5 +75,14 @@ public record ListenUrl(Transport transport, InetSocketAddress address) {
     public String toString() {
         String host = address.getHostString();
         return transport.scheme() + "://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
+    }
+
+    /// Returns the name of this machine, or `localhost` if it cannot be resolved.
+    public static String localHostName() {
+        try {
+            return InetAddress.getLocalHost().getHostName();
+        } catch (UnknownHostException _) {
+            return "localhost";
+        }
     }
 }

@@ -224,7 +224,7 @@ class UserMetersTest {
     }
 
     private void addTeam(UserLimit limit, long value) {
-        auth = auth.with(new UserRole("shop:team", List.of(), UserLimits.of(limit, value)))
+        auth = auth.with(new UserRole("shop:team", List.of(), UserLimits.of(limit, value), null, 0))
                 .with(user("ann").withRole("shop:writer"))
                 .with(user("cy").withRole("shop:reader"));
     }

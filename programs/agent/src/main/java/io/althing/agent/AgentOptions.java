@@ -3,6 +3,7 @@ package io.althing.agent;
 import io.althing.agent.flags.AgentFlags;
 import io.althing.gossip.packet.GossipKeys;
 import io.althing.platform.TargetNetworks;
+import io.althing.platform.settings.ListenUrl;
 import io.althing.protocol.dns.answer.Recursors;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -100,7 +101,7 @@ record AgentOptions(
         String ownNetworks = "127.0.0.0/8,::1," + gossip.getAddress().getHostAddress();
         String networks = flags.value("check-networks", "");
         var options = new AgentOptions(
-                flags.value("node", AgentFlags.hostName()),
+                flags.value("node", ListenUrl.localHostName()),
                 servers,
                 flags.value("token", environment.getOrDefault("ALTHING_AGENT_TOKEN", "")),
                 gossip,

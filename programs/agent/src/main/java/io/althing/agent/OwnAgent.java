@@ -1,7 +1,6 @@
 package io.althing.agent;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.althing.agent.flags.AgentFlags;
 import io.althing.format.json.JsonTrees;
 import io.althing.gossip.message.Agent;
 import io.althing.gossip.message.AgentStatus;
@@ -10,6 +9,7 @@ import io.althing.platform.endpoint.HttpRouter;
 import io.althing.platform.endpoint.RoutePattern;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.permission.RouteAccess;
+import io.althing.platform.settings.ListenUrl;
 import io.althing.protocol.consul.filter.Filter;
 import io.althing.protocol.consul.metrics.ConsulMetrics;
 import java.io.IOException;
@@ -105,7 +105,7 @@ final class OwnAgent {
     }
 
     private ServerResponse consulMetrics(ApiQuery request) {
-        var metrics = new ConsulMetrics(AgentFlags.hostName());
+        var metrics = new ConsulMetrics(ListenUrl.localHostName());
         long alive = gossip.agents().stream()
                 .filter(agent -> agent.status().isLive())
                 .count();

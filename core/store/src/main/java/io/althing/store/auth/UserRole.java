@@ -47,14 +47,9 @@ public record UserRole(
         rangePermissions = List.copyOf(rangePermissions);
     }
 
-    /// Creates a role that is not derived.
-    public UserRole(String name, List<RangePermission> rangePermissions, UserLimits limits) {
-        this(name, rangePermissions, limits, null, 0);
-    }
-
     /// Creates a role without limits.
     public UserRole(String name, List<RangePermission> rangePermissions) {
-        this(name, rangePermissions, UserLimits.NONE);
+        this(name, rangePermissions, UserLimits.NONE, null, 0);
     }
 
     public UserRole withLimits(UserLimits next) {

@@ -4,16 +4,7 @@ import java.nio.ByteBuffer;
 
 /// A branch or leaf page together with its overflow pages. [#of] has verified that all elements lie
 /// inside the page and do not overlap.
-final class TreePage {
-    private final ByteBuffer bytes;
-    private final boolean isLeaf;
-    private final int count;
-
-    private TreePage(ByteBuffer bytes, boolean isLeaf, int count) {
-        this.bytes = bytes;
-        this.isLeaf = isLeaf;
-        this.count = count;
-    }
+record TreePage(ByteBuffer bytes, boolean isLeaf, int count) {
 
     /// Validates the bytes of a page that was read from a file, and wraps them.
     ///
@@ -40,14 +31,6 @@ final class TreePage {
             throw new BoltException(where + " has an element beyond its end");
         }
         return treePage;
-    }
-
-    boolean isLeaf() {
-        return isLeaf;
-    }
-
-    int count() {
-        return count;
     }
 
     byte[] key(int i) {

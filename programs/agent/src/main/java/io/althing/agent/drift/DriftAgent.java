@@ -1,12 +1,12 @@
 package io.althing.agent.drift;
 
-import io.althing.agent.flags.AgentFlags;
 import io.althing.client.Althing;
 import io.althing.client.error.AlthingException;
 import io.althing.client.error.NotFoundException;
 import io.althing.client.stack.RemoteStack;
 import io.althing.client.stack.StackPlan;
 import io.althing.client.stack.StackSummary;
+import io.althing.platform.settings.ListenUrl;
 import io.althing.stacks.StackException;
 import io.althing.stacks.cluster.ClusterBackend;
 import io.althing.stacks.engine.Stack;
@@ -31,7 +31,7 @@ public final class DriftAgent implements AutoCloseable {
     private final DriftOptions options;
     private final Althing client;
     private final RemoteStack remote;
-    private final String host = AgentFlags.hostName();
+    private final String host = ListenUrl.localHostName();
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final Thread thread = Thread.ofPlatform().name("drift").daemon(true).unstarted(this::run);
     private volatile @Nullable Stack open;

@@ -1,9 +1,7 @@
 package io.althing.agent.flags;
 
 import io.althing.platform.settings.PathSetting;
-import java.net.InetAddress;
 import java.net.URI;
-import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -111,14 +109,6 @@ public final class AgentFlags {
         if (!flags.isEmpty()) {
             throw new IllegalArgumentException(
                     "unknown flag --" + flags.keySet().iterator().next());
-        }
-    }
-
-    public static String hostName() {
-        try {
-            return InetAddress.getLocalHost().getHostName();
-        } catch (UnknownHostException _) {
-            return "localhost";
         }
     }
 }

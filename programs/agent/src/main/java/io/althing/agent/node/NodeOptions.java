@@ -4,6 +4,7 @@ import io.althing.agent.flags.AgentFlags;
 import io.althing.agent.node.oci.OciSettings;
 import io.althing.agent.node.pod.MissingProtections;
 import io.althing.feature.kubernetes.object.Quantity;
+import io.althing.platform.settings.ListenUrl;
 import java.net.InetAddress;
 import java.net.URI;
 import java.nio.file.Path;
@@ -102,7 +103,7 @@ public record NodeOptions(
         int firstPort = number("--pod-ports", ports[0], 1, PORT_MAX);
         OciSettings containers = containers(flags);
         var options = new NodeOptions(
-                flags.value("name", AgentFlags.hostName().toLowerCase(Locale.ROOT)),
+                flags.value("name", ListenUrl.localHostName().toLowerCase(Locale.ROOT)),
                 flags.servers("https://10.0.0.1:6443"),
                 environment.getOrDefault("ALTHING_AGENT_TOKEN", ""),
                 flags.file("token-file"),

@@ -1,6 +1,6 @@
 package io.althing.cli.stack;
 
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CtlCommand;
 import io.althing.cli.terminal.Json;
@@ -12,24 +12,15 @@ import java.nio.file.Path;
 
 /// Installs Althing's provider for OpenTofu and Terraform. It needs no cluster.
 final class InstallProviderCommand extends CtlCommand {
-    private Path directory = ProviderFinder.userDirectory();
-
-    @Override
-    public void declare(Arguments arguments) {
-        super.declare(arguments);
-        arguments.option(
-                "--plugin-dir",
-                "DIR",
-                "the folder with providers; default ~/.terraform.d/plugins",
-                Path.class,
-                value -> directory = value);
-    }
+    private final Argument<Path> directory =
+            option("--plugin-dir", "DIR", "the folder with providers; default ~/.terraform.d/plugins", Path.class);
 
     @Override
     public Integer call() {
         Path launcher = PluginInstaller.launcher(commonOptions.terminal().environment());
         try {
-            Path program = PluginInstaller.install(directory, launcher);
+            Path program = PluginInstaller.install(
+                    directory.isPresent() ? directory.get() : ProviderFinder.userDirectory(), launcher);
             commonOptions.print(
                     "installed " + program + " and its launcher " + launcher + "; its source is "
                             + AlthingProvider.SOURCE,

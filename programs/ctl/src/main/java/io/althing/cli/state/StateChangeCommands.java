@@ -1,7 +1,6 @@
 package io.althing.cli.state;
 
 import io.althing.cli.command.Argument;
-import io.althing.cli.command.Arguments;
 import io.althing.cli.command.CommandFailure;
 import io.althing.client.Althing;
 import io.althing.client.stack.StackAdmin;
@@ -10,7 +9,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 
 /// The `state` commands that download, upload, restore or delete a Terraform state, or change its
 /// lock or its policy.
@@ -83,45 +81,33 @@ final class StateChangeCommands {
     }
 
     static final class Policy extends StateCommand {
-        private @Nullable Long expirySeconds;
-        private @Nullable Boolean requiresLock;
-        private @Nullable Boolean allowsPush;
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.option(
-                    "--lock-expiry",
-                    "SECONDS",
-                    "end a lock of Terraform after so long without a write; 0 for the members' setting",
-                    Long.class,
-                    value -> expirySeconds = value);
-            arguments.flag(
-                    "--require-lock",
-                    "refuse writes without the lock; =false ends that",
-                    value -> requiresLock = value);
-            arguments.flag(
-                    "--allow-push",
-                    "accept one write with another lineage or an older serial",
-                    value -> allowsPush = value);
-        }
+        private final Argument<Long> expirySeconds = option(
+                "--lock-expiry",
+                "SECONDS",
+                "end a lock of Terraform after so long without a write; 0 for the members' setting",
+                Long.class);
+        private final Argument<Boolean> requiresLock =
+                option("--require-lock", "", "refuse writes without the lock; =false ends that", boolean.class);
+        private final Argument<Boolean> allowsPush =
+                option("--allow-push", "", "accept one write with another lineage or an older serial", boolean.class);
 
         @Override
         protected void execute(Althing althing) {
-            if (expirySeconds == null && requiresLock == null && allowsPush == null) {
+            if (!expirySeconds.isPresent() && !requiresLock.isPresent() && !allowsPush.isPresent()) {
                 throw CommandFailure.misused("name what to change: --lock-expiry, --require-lock or --allow-push;"
                         + " `state show` shows the policy");
             }
             StackAdmin admin = althing.stackAdmin();
-            if (expirySeconds != null) {
-                admin.setLockExpiry(name.get(), Duration.ofSeconds(Math.clamp(expirySeconds, -1, Integer.MAX_VALUE)))
+            if (expirySeconds.isPresent()) {
+                admin.setLockExpiry(
+                                name.get(), Duration.ofSeconds(Math.clamp(expirySeconds.get(), -1, Integer.MAX_VALUE)))
                         .await();
             }
-            if (requiresLock != null) {
-                admin.requireLock(name.get(), requiresLock).await();
+            if (requiresLock.isPresent()) {
+                admin.requireLock(name.get(), requiresLock.get()).await();
             }
-            if (allowsPush != null) {
-                admin.allowPush(name.get(), allowsPush).await();
+            if (allowsPush.isPresent()) {
+                admin.allowPush(name.get(), allowsPush.get()).await();
             }
             commonOptions.print("the policy of " + name + " is changed", "name", name.get());
         }

@@ -1,11 +1,10 @@
 package io.althing.server.console;
 
 import io.althing.api.mapping.PackagedFiles;
+import io.althing.store.data.Digests;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Set;
@@ -45,7 +44,8 @@ final class ConsoleAssets {
     /// Holds the list of documentation files. The list is loaded when the documentation is first
     /// requested.
     private static final class Documentation {
-        static final Set<String> FILES = new String(read(DOCS + "files.txt"), StandardCharsets.UTF_8)
+        static final Set<String> FILES = new String(
+                        PackagedFiles.bytes(ConsoleAssets.class, FOLDER + DOCS + "files.txt"), StandardCharsets.UTF_8)
                 .lines()
                 .map(DOCS::concat)
                 .collect(Collectors.toUnmodifiableSet());
@@ -70,21 +70,17 @@ final class ConsoleAssets {
 
     private static Asset load(String file) {
         String type = TYPES.getOrDefault(file.substring(file.lastIndexOf('.') + 1), "text/plain; charset=utf-8");
-        byte[] plain = read(file);
+        byte[] plain = PackagedFiles.bytes(ConsoleAssets.class, FOLDER + file);
         try {
             ByteArrayOutputStream packed = new ByteArrayOutputStream();
             try (GZIPOutputStream gzip = new GZIPOutputStream(packed)) {
                 gzip.write(plain);
             }
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(plain);
+            byte[] digest = Digests.sha256().digest(plain);
             String tag = '"' + HexFormat.of().formatHex(digest).substring(0, TAG_CHARS) + '"';
             return new Asset(type, tag, plain, packed.toByteArray());
-        } catch (IOException | NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK can compress in memory, and has SHA-256", e);
+        } catch (IOException e) {
+            throw new IllegalStateException("every JDK can compress in memory", e);
         }
-    }
-
-    private static byte[] read(String file) {
-        return PackagedFiles.bytes(ConsoleAssets.class, FOLDER + file);
     }
 }

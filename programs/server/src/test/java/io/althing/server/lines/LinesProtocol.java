@@ -57,7 +57,7 @@ final class LinesProtocol implements Protocol {
 
     @Override
     public List<HttpEndpoint> httpEndpoints() {
-        return List.of(new HttpEndpoint(LinesModule.LISTEN_HTTP, lengthMax, this::respond));
+        return List.of(new HttpEndpoint(LinesModule.LISTEN_HTTP, lengthMax, this::respond, List.of()));
     }
 
     @Override

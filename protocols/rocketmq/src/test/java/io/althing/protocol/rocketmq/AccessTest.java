@@ -91,7 +91,7 @@ class AccessTest {
 
     private HttpResponse<String> secret(String user, String authorization) throws Exception {
         var handler = fixture.protocol.httpRoutes().getFirst().handler();
-        String url = fixture.listen(new HttpEndpoint(null, 1 << 10, handler));
+        String url = fixture.listen(new HttpEndpoint(null, 1 << 10, handler, List.of()));
         try (var client = HttpClient.newHttpClient()) {
             return client.send(
                     HttpRequest.newBuilder(URI.create(url + "/rocketmq/access-keys/" + user))

@@ -74,7 +74,7 @@ final class ZooKeeperFixture extends SoloServer {
 
     AdminResponse get(String path) throws IOException, InterruptedException {
         var handler = protocol.httpRoutes().getFirst().handler();
-        String url = listen(new HttpEndpoint(ZooKeeperProtocolModule.LISTEN_URLS, 1 << 10, handler));
+        String url = listen(new HttpEndpoint(ZooKeeperProtocolModule.LISTEN_URLS, 1 << 10, handler, List.of()));
         try (var client = HttpClient.newHttpClient()) {
             var response = client.send(
                     HttpRequest.newBuilder(URI.create(url + path)).build(), HttpResponse.BodyHandlers.ofString());

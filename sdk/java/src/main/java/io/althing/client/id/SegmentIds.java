@@ -93,13 +93,8 @@ public final class SegmentIds {
             }
             CompletableFuture<SegmentSource.Segment> own = new CompletableFuture<>();
             if (next.compareAndSet(under, own)) {
-                StageFailures.logFailure(source.take(nextStep()).whenComplete((segment, failure) -> {
-                    if (failure == null) {
-                        own.complete(segment);
-                    } else {
-                        own.completeExceptionally(failure);
-                    }
-                }));
+                StageFailures.logFailure(source.take(nextStep())
+                        .whenComplete((segment, failure) -> StageFailures.forward(own, segment, failure)));
                 return own;
             }
             return fetch();

@@ -1,5 +1,6 @@
 package io.althing.client.keys;
 
+import io.althing.api.mapping.StageFailures;
 import io.althing.api.v1.KeyTransactionsGrpc;
 import io.althing.client.rpc.Answer;
 import io.althing.client.rpc.RetryMode;
@@ -43,13 +44,9 @@ public final class GrpcKeysNetwork implements KeysNetwork {
         Rpc waitingRpc = method == KeyTransactionsGrpc.getLockMethod()
                 ? rpc.waiting(rpc.timeout().plusSeconds(1))
                 : rpc;
-        waitingRpc.call(method, request, mode, Function.<A>identity()).directly((value, failure) -> {
-            if (failure == null) {
-                response.complete(value);
-            } else {
-                response.completeExceptionally(failure);
-            }
-        });
+        waitingRpc
+                .call(method, request, mode, Function.<A>identity())
+                .directly((value, failure) -> StageFailures.forward(response, value, failure));
         return response;
     }
 

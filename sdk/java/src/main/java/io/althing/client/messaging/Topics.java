@@ -1,6 +1,7 @@
 package io.althing.client.messaging;
 
 import io.althing.api.mapping.LocalProcess;
+import io.althing.api.mapping.StageFailures;
 import io.althing.api.v1.CommitRequest;
 import io.althing.api.v1.CommitResponse;
 import io.althing.api.v1.KeyTransactionsGrpc;
@@ -85,13 +86,7 @@ public final class Topics implements AutoCloseable {
     private CompletableFuture<List<Long>> send(String topic, List<TopicMessage> messages, Runnable repeated) {
         CompletableFuture<List<Long>> offsets = new CompletableFuture<>();
         publish(PublishRequest.newBuilder().setTopic(topic).addAllMessages(messages), repeated, Topic::offsets)
-                .directly((value, failure) -> {
-                    if (failure == null) {
-                        offsets.complete(value);
-                    } else {
-                        offsets.completeExceptionally(failure);
-                    }
-                });
+                .directly((value, failure) -> StageFailures.forward(offsets, value, failure));
         return offsets;
     }
 

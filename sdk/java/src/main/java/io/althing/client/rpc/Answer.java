@@ -62,9 +62,7 @@ public final class Answer<T> {
             // Withdraw even if the result has just arrived, because the caller will never receive it.
             withdraw.run();
             throw interrupted(e);
-        } catch (ExecutionException e) {
-            throw here(failure(e));
-        } catch (CancellationException e) {
+        } catch (ExecutionException | CancellationException e) {
             throw here(failure(e));
         }
     }
@@ -80,9 +78,7 @@ public final class Answer<T> {
             // Withdraw even if the result has just arrived, because the caller will never receive it.
             withdraw.run();
             throw interrupted(e);
-        } catch (ExecutionException e) {
-            throw here(failure(e));
-        } catch (CancellationException e) {
+        } catch (ExecutionException | CancellationException e) {
             throw here(failure(e));
         }
     }
@@ -98,9 +94,7 @@ public final class Answer<T> {
                     return result.get();
                 } catch (InterruptedException e) {
                     isInterrupted = true;
-                } catch (ExecutionException e) {
-                    throw here(failure(e));
-                } catch (CancellationException e) {
+                } catch (ExecutionException | CancellationException e) {
                     throw here(failure(e));
                 }
             }

@@ -1,6 +1,7 @@
 package io.althing.client.rpc;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.althing.api.mapping.StageFailures;
 import io.grpc.MethodDescriptor;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -44,11 +45,7 @@ public final class OrderedCalls {
         response.directly((value, failure) -> {
             // Count the end first, because completing the result may start the next call.
             end();
-            if (failure == null) {
-                result.complete(value);
-            } else {
-                result.completeExceptionally(failure);
-            }
+            StageFailures.forward(result, value, failure);
         });
         return new Answer<>(result, rpc.callbacks());
     }

@@ -1,5 +1,6 @@
 package io.althing.bench.client;
 
+import io.althing.api.mapping.StageFailures;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -52,13 +53,8 @@ final class KafkaMessages implements MessageClient {
     @SuppressWarnings("FutureReturnValueIgnored") // The callback receives the failure.
     public CompletionStage<?> send(byte[] body) {
         CompletableFuture<Void> acknowledged = new CompletableFuture<>();
-        producer.send(new ProducerRecord<>(TOPIC, body), (_, failure) -> {
-            if (failure == null) {
-                acknowledged.complete(null);
-            } else {
-                acknowledged.completeExceptionally(failure);
-            }
-        });
+        producer.send(
+                new ProducerRecord<>(TOPIC, body), (_, failure) -> StageFailures.forward(acknowledged, null, failure));
         return acknowledged;
     }
 

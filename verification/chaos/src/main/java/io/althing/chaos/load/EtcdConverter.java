@@ -1,7 +1,9 @@
 package io.althing.chaos.load;
 
+import static io.althing.platform.grpc.ByteStrings.toByteString;
+import static io.althing.platform.grpc.ByteStrings.toBytes;
+
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.KeyCondition;
@@ -32,24 +34,20 @@ final class EtcdConverter {
 
     private EtcdConverter() {}
 
-    static ByteString bytes(Bytes bytes) {
-        return UnsafeByteOperations.unsafeWrap(bytes.array());
-    }
-
     static ByteString from(KeyRange range) {
-        return range.from().isEmpty() ? NUL : bytes(range.from());
+        return range.from().isEmpty() ? NUL : toByteString(range.from());
     }
 
     /// Returns etcd's `range_end` for a range. It is empty if the range is a single key.
     static ByteString end(KeyRange range) {
         Bytes to = range.to();
-        return range.isSingle() ? ByteString.EMPTY : to == null ? NUL : bytes(to);
+        return range.isSingle() ? ByteString.EMPTY : to == null ? NUL : toByteString(to);
     }
 
     static PutRequest put(Command.Put put) {
         return PutRequest.newBuilder()
-                .setKey(bytes(put.key()))
-                .setValue(bytes(put.value()))
+                .setKey(toByteString(put.key()))
+                .setValue(toByteString(put.value()))
                 .setLease(put.lease())
                 .setPrevKv(put.returnPrevious())
                 .build();
@@ -117,23 +115,19 @@ final class EtcdConverter {
                         .build();
             case VALUE ->
                 request.setTarget(io.etcd.jetcd.api.Compare.CompareTarget.VALUE)
-                        .setValue(bytes(keyCondition.value()))
+                        .setValue(toByteString(keyCondition.value()))
                         .build();
             case LEASE -> throw new IllegalArgumentException("the client's messages compare no leases");
         };
     }
 
-    private static Bytes bytes(ByteString bytes) {
-        return Bytes.wrap(bytes.toByteArray());
-    }
-
     private static KeyValue pair(io.etcd.jetcd.api.KeyValue pair) {
         return new KeyValue(
-                bytes(pair.getKey()),
+                toBytes(pair.getKey()),
                 pair.getCreateRevision(),
                 pair.getModRevision(),
                 pair.getVersion(),
-                bytes(pair.getValue()),
+                toBytes(pair.getValue()),
                 pair.getLease());
     }
 

@@ -1,6 +1,7 @@
 package io.althing.feature.consul.service;
 
 import static io.althing.platform.authentication.AuthenticationInterceptor.currentCaller;
+import static io.althing.platform.authentication.AuthenticationInterceptor.respondToCaller;
 import static io.althing.platform.grpc.UnaryResponses.respond;
 
 import io.althing.api.v1.ConsulChangeResponse;
@@ -73,10 +74,9 @@ public final class ConsulKeysService extends ConsulKeysGrpc.ConsulKeysImplBase {
 
     @Override
     public void get(GetConsulKeyRequest request, StreamObserver<ConsulKey> call) {
-        Caller caller = currentCaller();
-        respond(
+        respondToCaller(
                 call,
-                () -> read(caller, toRead(request.getKey()), new KeyScope(false, request.getKey()), keys -> {
+                caller -> read(caller, toRead(request.getKey()), new KeyScope(false, request.getKey()), keys -> {
                     var entry = new ConsulView(keys).entry(request.getKey());
                     if (entry == null) {
                         throw Reason.NO_SUCH_KEY.because("there is no such key among those of Consul's clients");

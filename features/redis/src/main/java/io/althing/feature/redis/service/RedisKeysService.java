@@ -1,6 +1,7 @@
 package io.althing.feature.redis.service;
 
 import static io.althing.platform.authentication.AuthenticationInterceptor.currentCaller;
+import static io.althing.platform.authentication.AuthenticationInterceptor.respondToCaller;
 import static io.althing.platform.grpc.UnaryResponses.respond;
 
 import io.althing.api.v1.GetRedisKeyRequest;
@@ -60,10 +61,9 @@ public final class RedisKeysService extends RedisKeysGrpc.RedisKeysImplBase {
 
     @Override
     public void list(ListRedisKeysRequest request, StreamObserver<ListRedisKeysResponse> call) {
-        Caller caller = currentCaller();
-        respond(
+        respondToCaller(
                 call,
-                () -> state.read(
+                caller -> state.read(
                         caller,
                         ReadPermission.ANY_USER,
                         keys -> new RedisKeyBrowser(keys.at(clock.get()))
@@ -81,8 +81,8 @@ public final class RedisKeysService extends RedisKeysGrpc.RedisKeysImplBase {
 
     @Override
     public void listLocks(ListRedisLocksRequest request, StreamObserver<ListRedisLocksResponse> call) {
-        Caller caller = currentCaller();
-        respond(call, () -> state.read(caller, ReadPermission.ANY_USER, keys -> locks(keys, caller, request)));
+        respondToCaller(
+                call, caller -> state.read(caller, ReadPermission.ANY_USER, keys -> locks(keys, caller, request)));
     }
 
     private ListRedisLocksResponse locks(KeyspaceView keys, Caller caller, ListRedisLocksRequest request) {

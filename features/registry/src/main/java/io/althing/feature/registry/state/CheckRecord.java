@@ -13,8 +13,7 @@ import io.althing.platform.state.Row;
 ///     used, because it also changes when the timer is replaced
 record CheckRecord(Check check, Health reported, long changeRevision) {
     static Check withResult(Check check, Health health, String output) {
-        return new Check(
-                check.id(), check.title(), check.instance(), health, output, check.notes(), check.definition());
+        return check.withResult(health, output);
     }
 
     /// Returns the check with the health that was last reported, even if it is flapping.

@@ -1,6 +1,7 @@
 package io.althing.feature.stacks.service;
 
 import static io.althing.platform.authentication.AuthenticationInterceptor.currentCaller;
+import static io.althing.platform.authentication.AuthenticationInterceptor.respondToCaller;
 import static io.althing.platform.grpc.UnaryResponses.respond;
 
 import com.google.protobuf.ByteString;
@@ -80,8 +81,8 @@ public final class StacksService extends StacksGrpc.StacksImplBase {
 
     @Override
     public void list(ListStacksRequest request, StreamObserver<ListStacksResponse> call) {
-        Caller caller = currentCaller();
-        respond(call, () -> state.read(caller, ReadPermission.ANY_USER, keys -> list(keys, caller, request)));
+        respondToCaller(
+                call, caller -> state.read(caller, ReadPermission.ANY_USER, keys -> list(keys, caller, request)));
     }
 
     private ListStacksResponse list(KeyspaceView keys, Caller caller, ListStacksRequest request) {
@@ -110,8 +111,7 @@ public final class StacksService extends StacksGrpc.StacksImplBase {
 
     @Override
     public void upload(UploadStateRequest request, StreamObserver<StackChanged> call) {
-        Caller caller = currentCaller();
-        respond(call, () -> {
+        respondToCaller(call, caller -> {
             requireAtMost("a chunk", request.getData().size(), StackStore.CHUNK_BYTES);
             return store.asWriter(caller, request.getName(), request.getSerializedSize(), () -> {
                 store.putChunk(
@@ -328,10 +328,9 @@ public final class StacksService extends StacksGrpc.StacksImplBase {
     /// @param prepare builds the change; it may block, for example to encrypt data
     private void sealAndChange(
             StreamObserver<StackChanged> call, String name, int bytes, Function<Caller, StackChange> prepare) {
-        Caller caller = currentCaller();
-        respond(
+        respondToCaller(
                 call,
-                () -> store.asWriter(caller, name, bytes, () -> prepare.apply(caller))
+                caller -> store.asWriter(caller, name, bytes, () -> prepare.apply(caller))
                         .thenCompose(change -> changeOnce(caller, name, change))
                         .thenApply(StacksService::changed));
     }

@@ -1,6 +1,7 @@
 package io.althing.feature.zookeeper.service;
 
 import static io.althing.platform.authentication.AuthenticationInterceptor.currentCaller;
+import static io.althing.platform.authentication.AuthenticationInterceptor.respondToCaller;
 import static io.althing.platform.grpc.UnaryResponses.respond;
 
 import io.althing.api.v1.BeginZnodeImportRequest;
@@ -63,10 +64,9 @@ public final class ZnodesService extends ZnodesGrpc.ZnodesImplBase {
 
     @Override
     public void get(GetZnodeRequest request, StreamObserver<Znode> call) {
-        Caller caller = currentCaller();
-        respond(
+        respondToCaller(
                 call,
-                () -> state.read(caller, toRead(request.getPath()), keys -> {
+                caller -> state.read(caller, toRead(request.getPath()), keys -> {
                     var node = new ZnodeTree(keys).find(request.getPath());
                     if (node == null) {
                         throw error(ZooKeeperError.NO_NODE, request.getPath());
@@ -158,8 +158,7 @@ public final class ZnodesService extends ZnodesGrpc.ZnodesImplBase {
 
     @Override
     public void importNodes(ImportZnodesRequest request, StreamObserver<ImportZnodesResponse> call) {
-        Caller caller = currentCaller();
-        respond(call, () -> {
+        respondToCaller(call, caller -> {
             var nodes = new ZooKeeperRequest.ImportNodes(
                     request.getNodesList().stream().map(ZnodeMessages::imported).toList());
             CompletableFuture<?> deletion = request.getDeletedCount() == 0

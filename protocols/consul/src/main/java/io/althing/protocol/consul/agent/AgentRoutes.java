@@ -8,6 +8,7 @@ import io.althing.node.ClusterHealth;
 import io.althing.node.Member;
 import io.althing.node.Member.MemberView;
 import io.althing.platform.settings.GoDuration;
+import io.althing.platform.settings.ListenUrl;
 import io.althing.protocol.consul.filter.Filter;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
@@ -15,9 +16,7 @@ import io.althing.protocol.consul.http.ApiRoute;
 import io.althing.protocol.consul.metrics.MemberReadings;
 import io.althing.raft.RaftRole;
 import io.althing.store.data.Bytes;
-import java.net.InetAddress;
 import java.net.URI;
-import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -42,7 +41,7 @@ public final class AgentRoutes {
                 aboutAgent("/v1/agent/self", call -> call.onReader(() -> self(call))),
                 ApiRoute.ofPublic("/v1/agent/version", AgentRoutes::version),
                 aboutAgent("/v1/agent/host", AgentRoutes::host),
-                aboutAgent("/v1/agent/metrics", call -> readings.respond(call, hostName())),
+                aboutAgent("/v1/agent/metrics", call -> readings.respond(call, ListenUrl.localHostName())),
                 ApiRoute.filtered("/v1/agent/members", AgentRoutes::members),
                 ApiRoute.put("/v1/agent/join/{*}", AgentRoutes::join),
                 ApiRoute.put("/v1/agent/force-leave/{*}", AgentRoutes::forceLeave),
@@ -189,21 +188,13 @@ public final class AgentRoutes {
 
     private static void host(ApiCall call) {
         var os = JsonTrees.object()
-                .put("hostname", hostName())
+                .put("hostname", ListenUrl.localHostName())
                 .put("os", System.getProperty("os.name"))
                 .put("kernelArch", System.getProperty("os.arch"));
         var host = JsonTrees.object();
         host.set("Host", os);
         host.put("CollectionTime", System.currentTimeMillis() * 1_000_000L);
         call.respond(host);
-    }
-
-    private static String hostName() {
-        try {
-            return InetAddress.getLocalHost().getHostName();
-        } catch (UnknownHostException _) {
-            return "localhost";
-        }
     }
 
     /// Accepts a join only for this member's own address, where it does nothing. Other addresses

@@ -86,14 +86,7 @@ public final class RegistryChanges {
         put(
                 known == null
                         ? check
-                        : new Check(
-                                check.id(),
-                                check.title(),
-                                check.instance(),
-                                known.value().health(),
-                                known.value().output(),
-                                check.notes(),
-                                check.definition()));
+                        : check.withResult(known.value().health(), known.value().output()));
     }
 
     public void delete(CheckId check) {

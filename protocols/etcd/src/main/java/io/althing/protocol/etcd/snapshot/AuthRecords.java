@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.UnknownFieldSet.Field;
-import com.google.protobuf.UnsafeByteOperations;
+import io.althing.platform.grpc.ByteStrings;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.RangePermission.Access;
 import io.althing.store.auth.User;
@@ -118,7 +118,7 @@ final class AuthRecords {
     private static io.etcd.jetcd.api.Permission encode(RangePermission rangePermission) {
         KeyRange range = rangePermission.range();
         Bytes to = range.to();
-        var out = io.etcd.jetcd.api.Permission.newBuilder().setKey(bytes(range.from()));
+        var out = io.etcd.jetcd.api.Permission.newBuilder().setKey(ByteStrings.toByteString(range.from()));
         out.setPermType(
                 switch (rangePermission.access()) {
                     case READ -> io.etcd.jetcd.api.Permission.Type.READ;
@@ -126,7 +126,7 @@ final class AuthRecords {
                     case READ_WRITE -> io.etcd.jetcd.api.Permission.Type.READWRITE;
                 });
         if (!range.isSingle()) {
-            out.setRangeEnd(to == null ? UP_TO_THE_LAST : bytes(to));
+            out.setRangeEnd(to == null ? UP_TO_THE_LAST : ByteStrings.toByteString(to));
         }
         return out.build();
     }
@@ -165,9 +165,5 @@ final class AuthRecords {
         }
         var to = end.equals(UP_TO_THE_LAST) ? null : Bytes.wrap(end.toByteArray());
         return new RangePermission(access, new KeyRange(from, to));
-    }
-
-    static ByteString bytes(Bytes bytes) {
-        return UnsafeByteOperations.unsafeWrap(bytes.array());
     }
 }

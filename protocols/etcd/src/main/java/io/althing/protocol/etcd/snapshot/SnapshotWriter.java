@@ -1,6 +1,7 @@
 package io.althing.protocol.etcd.snapshot;
 
 import io.althing.format.bolt.BoltWriter;
+import io.althing.platform.grpc.ByteStrings;
 import io.althing.store.StoreSnapshot;
 import io.althing.store.auth.User;
 import io.althing.store.auth.UserRole;
@@ -79,12 +80,12 @@ public final class SnapshotWriter {
     }
 
     private static byte[] record(KeyValue pair, long account) {
-        var record = io.etcd.jetcd.api.KeyValue.newBuilder().setKey(AuthRecords.bytes(pair.key()));
+        var record = io.etcd.jetcd.api.KeyValue.newBuilder().setKey(ByteStrings.toByteString(pair.key()));
         if (pair.version() > 0) {
             record.setCreateRevision(pair.createRevision())
                     .setModRevision(pair.modRevision())
                     .setVersion(pair.version())
-                    .setValue(AuthRecords.bytes(pair.value()))
+                    .setValue(ByteStrings.toByteString(pair.value()))
                     .setLease(pair.lease());
         }
         if (account != 0) {

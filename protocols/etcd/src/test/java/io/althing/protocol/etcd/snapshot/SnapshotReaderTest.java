@@ -11,6 +11,7 @@ import io.althing.feature.coordination.state.ResourceRequest;
 import io.althing.feature.coordination.state.ResourceType;
 import io.althing.format.bolt.BoltWriter;
 import io.althing.platform.feature.Features;
+import io.althing.platform.grpc.ByteStrings;
 import io.althing.store.Store;
 import io.althing.store.StoreImporter;
 import io.althing.store.auth.RangePermission;
@@ -369,7 +370,7 @@ class SnapshotReaderTest {
     @Test
     void inconsistentRecordsAreRefused() throws IOException {
         byte[] at = new RevisionKey(5, 0, false).encode();
-        var record = io.etcd.jetcd.api.KeyValue.newBuilder().setKey(AuthRecords.bytes(Bytes.utf8("a")));
+        var record = io.etcd.jetcd.api.KeyValue.newBuilder().setKey(ByteStrings.toByteString(Bytes.utf8("a")));
         assertThatThrownBy(() -> read(handMade(at, record.build().toByteArray(), null)))
                 .hasMessageEndingWith("is damaged: the record of revision 5 is inconsistent");
         record.setCreateRevision(6).setModRevision(5).setVersion(1);

@@ -1,5 +1,7 @@
 package io.althing.feature.config.service.nativeapi;
 
+import static io.althing.platform.authentication.AuthenticationInterceptor.respondToCaller;
+
 import com.google.protobuf.Message;
 import io.althing.api.v1.ChangeCanaryRequest;
 import io.althing.api.v1.CheckConfigRequest;
@@ -42,14 +44,12 @@ import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.RequiredField;
-import io.althing.platform.grpc.UnaryResponses;
 import io.althing.store.auth.Caller;
 import io.althing.store.cluster.FeatureLevel;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -84,11 +84,6 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
         }
     }
 
-    private static <T> void respond(StreamObserver<T> call, Function<Caller, CompletableFuture<T>> request) {
-        Caller caller = AuthenticationInterceptor.currentCaller();
-        UnaryResponses.respond(call, () -> request.apply(caller));
-    }
-
     /// @param number the number that identifies the request across retries; 0 for none
     /// @param parse builds the operations from the request, and throws if the request is not valid
     private void change(
@@ -97,7 +92,7 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
             long number,
             Message sent,
             Function<Caller, List<? extends ConfigOperation>> parse) {
-        respond(call, caller -> {
+        respondToCaller(call, caller -> {
             var operations = parse.apply(caller);
             if (operations.isEmpty()) {
                 throw new IllegalArgumentException("the request names no namespace");
@@ -111,7 +106,7 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
 
     @Override
     public void get(GetConfigRequest request, StreamObserver<ClientConfig> call) {
-        respond(call, caller -> {
+        respondToCaller(call, caller -> {
             var id = ConfigMessages.namespace(request.getNamespace());
             var client = ConfigMessages.client(request.getClient(), caller);
             return access.read(caller, id, client, request.getKnownRevision())
@@ -169,7 +164,7 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
 
     @Override
     public void check(CheckConfigRequest request, StreamObserver<CheckConfigResponse> call) {
-        respond(call, caller -> {
+        respondToCaller(call, caller -> {
             RequiredField.check(request.hasFile(), "file", "the format and text of the file");
             var id = ConfigMessages.namespace(request.getNamespace());
             return access.check(caller, id, ConfigMessages.file(request.getFile()))
@@ -240,7 +235,7 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
 
     @Override
     public void saveDraft(SaveDraftRequest request, StreamObserver<SaveDraftResponse> call) {
-        respond(call, caller -> {
+        respondToCaller(call, caller -> {
             RequiredField.check(request.hasFile(), "file", "the format and text of the file");
             return new DraftSaver(access).save(caller, request);
         });
@@ -285,14 +280,14 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
 
     @Override
     public void list(ListNamespacesRequest request, StreamObserver<ListNamespacesResponse> call) {
-        respond(
+        respondToCaller(
                 call,
                 caller -> access.list(caller, reader -> new NamespaceListing(access, reader, caller).list(request)));
     }
 
     @Override
     public void search(SearchConfigsRequest request, StreamObserver<SearchConfigsResponse> call) {
-        respond(call, caller -> {
+        respondToCaller(call, caller -> {
             NamespaceSearch.validate(request);
             return access.list(caller, reader -> new NamespaceSearch(access, reader, caller).search(request));
         });
@@ -300,7 +295,7 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
 
     @Override
     public void listEnvironments(ListEnvironmentsRequest request, StreamObserver<ListEnvironmentsResponse> call) {
-        respond(
+        respondToCaller(
                 call,
                 caller -> access.list(
                         caller, reader -> new NamespaceSearch(access, reader, caller).environments(request.getPage())));
@@ -308,7 +303,7 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
 
     @Override
     public void describe(DescribeNamespaceRequest request, StreamObserver<NamespaceDescription> call) {
-        respond(call, caller -> {
+        respondToCaller(call, caller -> {
             var id = ConfigMessages.namespace(request.getNamespace());
             return access.query(
                     caller,
@@ -320,7 +315,7 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
 
     @Override
     public void history(ConfigHistoryRequest request, StreamObserver<ConfigHistoryResponse> call) {
-        respond(call, caller -> {
+        respondToCaller(call, caller -> {
             var id = ConfigMessages.namespace(request.getNamespace());
             return access.query(
                     caller,

@@ -28,7 +28,7 @@ class SpringCloudConfigTest {
     private final ProtocolContext context = server.context;
     private final ConfigAccess access = new ConfigAccess(context);
     private final String url = server.listen(new HttpEndpoint(
-            null, 1 << 20, new SpringCloudConfig(context, access).route().handler()));
+            null, 1 << 20, new SpringCloudConfig(context, access).route().handler(), List.of()));
     private final HttpClient client = HttpClient.newHttpClient();
 
     @AfterEach

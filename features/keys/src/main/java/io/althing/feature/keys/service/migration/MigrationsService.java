@@ -1,6 +1,7 @@
 package io.althing.feature.keys.service.migration;
 
 import static io.althing.platform.authentication.AuthenticationInterceptor.currentCaller;
+import static io.althing.platform.authentication.AuthenticationInterceptor.respondToCaller;
 import static io.althing.platform.grpc.UnaryResponses.respond;
 
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -169,10 +170,9 @@ public final class MigrationsService extends MigrationsGrpc.MigrationsImplBase {
 
     @Override
     public void begin(BeginMigrationRequest request, StreamObserver<Migration> call) {
-        Caller caller = currentCaller();
-        respond(
+        respondToCaller(
                 call,
-                () -> read(_ -> subject(request))
+                caller -> read(_ -> subject(request))
                         .thenCompose(subject -> change(
                                 caller,
                                 new MigrationOperation.BeginMigration(
@@ -311,10 +311,9 @@ public final class MigrationsService extends MigrationsGrpc.MigrationsImplBase {
 
     @Override
     public void write(WriteMigrationItemsRequest request, StreamObserver<WriteMigrationItemsResponse> call) {
-        Caller caller = currentCaller();
-        respond(
+        respondToCaller(
                 call,
-                () -> read(keys -> plan(items(keys, request.getName()), request))
+                caller -> read(keys -> plan(items(keys, request.getName()), request))
                         .thenCompose(plan -> send(plan.batch().onBehalfOf(caller))
                                 .thenCompose(result -> {
                                     var response = response(plan.target(), result);

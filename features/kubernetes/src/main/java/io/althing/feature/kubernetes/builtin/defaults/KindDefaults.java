@@ -16,7 +16,8 @@ import java.util.List;
 /// Sets the defaults of a built-in object. They have three sources: the schema, the constants in
 /// `defaults.json`, and code for the defaults that depend on other fields.
 public final class KindDefaults {
-    private static final JsonNode CONSTANTS = readConstants();
+    private static final JsonNode CONSTANTS =
+            ObjectJson.parse(PackagedFiles.bytes(KindDefaults.class, "defaults.json"));
 
     private KindDefaults() {}
 
@@ -171,9 +172,5 @@ public final class KindDefaults {
 
     static boolean is(JsonNode node, String field, String text) {
         return node.path(field).asText("").equals(text);
-    }
-
-    private static JsonNode readConstants() {
-        return ObjectJson.parse(PackagedFiles.bytes(KindDefaults.class, "defaults.json"));
     }
 }

@@ -1,5 +1,7 @@
 package io.althing.feature.messaging.service.nativeapi;
 
+import static io.althing.platform.authentication.AuthenticationInterceptor.respondToCaller;
+
 import io.althing.api.v1.CancelScheduledRequest;
 import io.althing.api.v1.CommitRequest;
 import io.althing.api.v1.CommitResponse;
@@ -56,7 +58,6 @@ import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.PageLimit;
 import io.althing.platform.grpc.RequiredField;
-import io.althing.platform.grpc.UnaryResponses;
 import io.althing.platform.metrics.MetricsSource;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.read.ReadPermission;
@@ -71,7 +72,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// Implements the gRPC service `althing.v1.Messaging`.
@@ -101,18 +101,13 @@ public final class MessagingService extends MessagingGrpc.MessagingImplBase impl
                         TimeUnit.SECONDS);
     }
 
-    private static <T> void respond(StreamObserver<T> call, Function<Caller, CompletableFuture<T>> request) {
-        Caller caller = AuthenticationInterceptor.currentCaller();
-        UnaryResponses.respond(call, () -> request.apply(caller));
-    }
-
     /// Executes the operations of a call that returns only a revision and whether something was
     /// created.
     ///
     /// @param operation builds the operations from the request, and throws if the request is not
     ///     valid
     private void change(StreamObserver<MessagingChangeResponse> call, Supplier<MessagingOperation[]> operation) {
-        respond(
+        respondToCaller(
                 call,
                 caller -> access.send(caller, operation.get())
                         .thenApply(results -> MessagingChangeResponse.newBuilder()
@@ -155,7 +150,7 @@ public final class MessagingService extends MessagingGrpc.MessagingImplBase impl
     public void listTopics(ListTopicsRequest request, StreamObserver<ListTopicsResponse> call) {
         var permission =
                 request.getTopic().isEmpty() ? ReadPermission.ANY_USER : MessagingAccess.toRead(request.getTopic());
-        respond(
+        respondToCaller(
                 call,
                 caller -> access.read(
                         caller, permission, reader -> new MessagingListing(access, reader, caller).topics(request)));
@@ -163,14 +158,14 @@ public final class MessagingService extends MessagingGrpc.MessagingImplBase impl
 
     @Override
     public void listGroups(ListGroupsRequest request, StreamObserver<ListGroupsResponse> call) {
-        respond(
+        respondToCaller(
                 call,
                 caller -> access.read(caller, reader -> new MessagingListing(access, reader, caller).groups(request)));
     }
 
     @Override
     public void publish(PublishRequest request, StreamObserver<PublishResponse> call) {
-        respond(call, caller -> {
+        respondToCaller(call, caller -> {
             var publish =
                     MessagingMessages.publish(caller, request, context.member().clockStatus());
             boolean hasReceipts = context.member().store().membership().featureLevel() >= FeatureLevel.SECOND;
@@ -206,7 +201,7 @@ public final class MessagingService extends MessagingGrpc.MessagingImplBase impl
 
     @Override
     public void commit(CommitRequest request, StreamObserver<CommitResponse> call) {
-        respond(call, caller -> CommitCall.serve(context, caller, request));
+        respondToCaller(call, caller -> CommitCall.serve(context, caller, request));
     }
 
     @Override
@@ -226,7 +221,7 @@ public final class MessagingService extends MessagingGrpc.MessagingImplBase impl
     public void take(TakeRequest request, StreamObserver<TakeResponse> call) {
         var abandoned = new CompletableFuture<Void>();
         Context.current().addListener(_ -> abandoned.complete(null), Runnable::run);
-        respond(call, caller -> {
+        respondToCaller(call, caller -> {
             var take = new Take(
                     request.getTopic(),
                     request.getGroup(),
@@ -249,7 +244,7 @@ public final class MessagingService extends MessagingGrpc.MessagingImplBase impl
 
     @Override
     public void settle(SettleRequest request, StreamObserver<SettleResponse> call) {
-        respond(call, caller -> {
+        respondToCaller(call, caller -> {
             var operations = request.getSettleList().stream()
                     .map(each -> MessagingMessages.settle(
                             request.getTopic(),
@@ -280,7 +275,7 @@ public final class MessagingService extends MessagingGrpc.MessagingImplBase impl
 
     @Override
     public void extend(ExtendRequest request, StreamObserver<ExtendResponse> call) {
-        respond(call, caller -> {
+        respondToCaller(call, caller -> {
             var extend = new MessagingOperation.Extend(
                     request.getTopic(),
                     request.getGroup(),
@@ -305,7 +300,7 @@ public final class MessagingService extends MessagingGrpc.MessagingImplBase impl
 
     @Override
     public void find(FindMessagesRequest request, StreamObserver<FindMessagesResponse> call) {
-        respond(call, caller -> {
+        respondToCaller(call, caller -> {
             var query = MessagingMessages.query(request);
             return access.read(caller, MessagingAccess.toRead(request.getTopic()), reader -> {
                 var found = MessageSearch.find(reader, query, request.getPage(), PageLimit.of(request.getLimit()));
@@ -340,7 +335,7 @@ public final class MessagingService extends MessagingGrpc.MessagingImplBase impl
 
     @Override
     public void replayDeadLetters(ReplayDeadLettersRequest request, StreamObserver<ReplayDeadLettersResponse> call) {
-        respond(call, caller -> {
+        respondToCaller(call, caller -> {
             var replay = new MessagingOperation.ReplayDeadLetters(
                     request.getTopic(),
                     request.getGroup(),
@@ -358,14 +353,16 @@ public final class MessagingService extends MessagingGrpc.MessagingImplBase impl
     public void replaySelected(ReplaySelectedRequest request, StreamObserver<DeadLettersResponse> call) {
         var replay =
                 new MessagingOperation.ReplaySelected(request.getTopic(), request.getGroup(), request.getOffsetsList());
-        respond(call, caller -> access.send(caller, Replayed.class, replay).thenApply(done -> counted(done.count())));
+        respondToCaller(
+                call, caller -> access.send(caller, Replayed.class, replay).thenApply(done -> counted(done.count())));
     }
 
     @Override
     public void discardDeadLetters(DiscardDeadLettersRequest request, StreamObserver<DeadLettersResponse> call) {
         var discard = new MessagingOperation.DiscardDeadLetters(
                 request.getGroup(), request.getOffsetsList(), request.getBeforeOffset());
-        respond(call, caller -> access.send(caller, Discarded.class, discard).thenApply(done -> counted(done.count())));
+        respondToCaller(
+                call, caller -> access.send(caller, Discarded.class, discard).thenApply(done -> counted(done.count())));
     }
 
     private static DeadLettersResponse counted(int count) {
@@ -374,7 +371,7 @@ public final class MessagingService extends MessagingGrpc.MessagingImplBase impl
 
     @Override
     public void trace(TraceMessageRequest request, StreamObserver<TraceMessageResponse> call) {
-        respond(
+        respondToCaller(
                 call,
                 caller -> access.read(
                         caller,

@@ -45,4 +45,8 @@ public record Check(
     public Check withoutSecrets() {
         return new Check(id, title, instance, health, output, notes, definition.withoutSecrets());
     }
+
+    public Check withResult(Health newHealth, String newOutput) {
+        return new Check(id, title, instance, newHealth, newOutput, notes, definition);
+    }
 }

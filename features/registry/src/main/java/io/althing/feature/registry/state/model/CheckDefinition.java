@@ -81,7 +81,7 @@ public record CheckDefinition(
         return with(targetWithoutPassword(), fewer);
     }
 
-    private CheckDefinition with(String otherTarget, SortedMap<String, String> otherOptions) {
+    CheckDefinition with(String otherTarget, SortedMap<String, String> otherOptions) {
         return new CheckDefinition(
                 kind,
                 otherTarget,

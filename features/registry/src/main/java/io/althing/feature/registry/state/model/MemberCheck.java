@@ -27,17 +27,8 @@ public final class MemberCheck {
 
     /// The definition of the check. Its target distinguishes it from an agent's check with the same
     /// name.
-    private static final CheckDefinition DEFINITION = new CheckDefinition(
-            CheckKind.REPORTED,
-            "member",
-            Collections.emptySortedMap(),
-            Duration.ZERO,
-            Duration.ZERO,
-            1,
-            1,
-            1,
-            Duration.ZERO,
-            "");
+    private static final CheckDefinition DEFINITION =
+            CheckDefinition.REPORTED.with("member", Collections.emptySortedMap());
 
     private MemberCheck() {}
 

@@ -1,5 +1,6 @@
 package io.althing.feature.transactions.service.nativeapi;
 
+import io.althing.api.mapping.Mapping;
 import io.althing.api.v1.AwaitTransactionsResponse;
 import io.althing.api.v1.BranchDescription;
 import io.althing.api.v1.BranchSpec;
@@ -25,6 +26,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /// Builds the API's descriptions and lists of transactions for one caller, from one view of the
 /// state.
 final class TransactionDescriptions {
+    private static final Mapping<io.althing.feature.transactions.state.model.BranchTimes, BranchTimes> TIMES =
+            Mapping.of(io.althing.feature.transactions.state.model.BranchTimes.class, BranchTimes.class);
     private static final int LIST_DEFAULT = 100;
     private static final int LIST_MAX = 1_000;
 
@@ -126,14 +129,7 @@ final class TransactionDescriptions {
                 .setAnswer(branch.answer())
                 .setStuck(branch.dueMillis() > 0 && branch.failures() >= retry.stuckAfter())
                 .setShortened(!withData);
-        var times = branch.times();
-        description.setTimes(BranchTimes.newBuilder()
-                .setAddedMillis(times.addedMillis())
-                .setTriedMillis(times.triedMillis())
-                .setForwardMillis(times.forwardMillis())
-                .setForwardEndedMillis(times.forwardEndedMillis())
-                .setBackwardMillis(times.backwardMillis())
-                .setBackwardEndedMillis(times.backwardEndedMillis()));
+        description.setTimes(TIMES.apply(branch.times()));
         if (withData) {
             spec.setInput(ByteStrings.toByteString(source.input()));
             description.setResult(ByteStrings.toByteString(branch.result())).addAllLocks(shownLocks(branch));

@@ -1,5 +1,7 @@
 package io.althing.feature.transactions.service.nativeapi;
 
+import static io.althing.platform.authentication.AuthenticationInterceptor.respondToCaller;
+
 import io.althing.api.v1.AddBranchRequest;
 import io.althing.api.v1.AwaitTransactionsRequest;
 import io.althing.api.v1.AwaitTransactionsResponse;
@@ -97,17 +99,12 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
         callers.register(BranchCall.TOPIC, new TopicCaller(context));
     }
 
-    private static <T> void respond(StreamObserver<T> call, Function<Caller, CompletableFuture<T>> request) {
-        Caller caller = AuthenticationInterceptor.currentCaller();
-        UnaryResponses.respond(call, () -> request.apply(caller));
-    }
-
     /// Executes the single operation of a call, and responds with its revision.
     ///
     /// @param operation builds the operation from the request, and throws if the request is not
     ///     valid
     private void change(StreamObserver<TransactionChangeResponse> call, Supplier<TransactionOperation> operation) {
-        respond(call, caller -> {
+        respondToCaller(call, caller -> {
             var change = operation.get();
             return TransactionChanges.response(change.transaction(), access.send(caller, false, change));
         });
@@ -115,17 +112,17 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
 
     @Override
     public void begin(BeginTransactionRequest request, StreamObserver<TransactionChangeResponse> call) {
-        respond(call, caller -> changes.begin(caller, request));
+        respondToCaller(call, caller -> changes.begin(caller, request));
     }
 
     @Override
     public void addBranch(AddBranchRequest request, StreamObserver<TransactionChangeResponse> call) {
-        respond(call, caller -> changes.addBranch(caller, request));
+        respondToCaller(call, caller -> changes.addBranch(caller, request));
     }
 
     @Override
     public void batch(TransactionBatchRequest request, StreamObserver<TransactionBatchResponse> call) {
-        respond(call, caller -> changes.batch(caller, request));
+        respondToCaller(call, caller -> changes.batch(caller, request));
     }
 
     @Override
@@ -140,7 +137,7 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
 
     @Override
     public void decide(DecideTransactionRequest request, StreamObserver<TransactionChangeResponse> call) {
-        respond(call, caller -> changes.decide(caller, request));
+        respondToCaller(call, caller -> changes.decide(caller, request));
     }
 
     @Override
@@ -170,7 +167,7 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
 
     @Override
     public void list(ListTransactionsRequest request, StreamObserver<ListTransactionsResponse> call) {
-        respond(
+        respondToCaller(
                 call,
                 caller -> access.read(
                         caller, reader -> new TransactionDescriptions(access, reader, caller).list(request)));
@@ -178,7 +175,7 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
 
     @Override
     public void countOutcomes(CountOutcomesRequest request, StreamObserver<CountOutcomesResponse> call) {
-        respond(
+        respondToCaller(
                 call,
                 caller -> access.read(
                         caller, reader -> new TransactionDescriptions(access, reader, caller).countOutcomes(request)));
@@ -197,7 +194,7 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
     public void get(GetTransactionRequest request, StreamObserver<TransactionDescription> call) {
         String id = request.getId();
         if (request.getWaitMillis() <= 0) {
-            respond(call, caller -> describe(caller, request, Consistency.LINEARIZABLE));
+            respondToCaller(call, caller -> describe(caller, request, Consistency.LINEARIZABLE));
             return;
         }
         Caller caller = AuthenticationInterceptor.currentCaller();
@@ -245,7 +242,7 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
         Function<TransactionReader, AwaitTransactionsResponse> read =
                 reader -> new TransactionDescriptions(access, reader, caller).thoseOver(ids);
         if (request.getWaitMillis() <= 0) {
-            respond(call, _ -> access.read(caller, read));
+            respondToCaller(call, _ -> access.read(caller, read));
             return;
         }
         var waiting = context.waitingCalls().movable(call, waitingCallMetrics);
