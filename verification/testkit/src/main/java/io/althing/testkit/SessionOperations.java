@@ -18,18 +18,12 @@ import java.util.function.Consumer;
 
 /// Simulates what the cluster or an operator can do to a client's session: expire it, or release
 /// its locks by force.
-final class SessionOperations {
+record SessionOperations(Member leader) {
     private static final long WAIT_SECONDS = 30;
     private static final int HOLDERS_MAX = 100_000;
 
     /// The user name that is recorded for a forced release.
     private static final String NAME = "operator";
-
-    private final Member leader;
-
-    SessionOperations(Member leader) {
-        this.leader = leader;
-    }
 
     void expire(long session) {
         Outcome<CommandResult> ended = await(reply -> leader.write(new Command.RevokeLease(session), reply));

@@ -21,21 +21,13 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /// Evaluates a body, with its nested and `dynamic` blocks, to an object of a provider's schema.
-final class BodyDecoder {
-    private final ModuleScope scope;
-    private final Diagnostics errors;
-
+record BodyDecoder(ModuleScope scope, Diagnostics errors) {
     /// The nested blocks of one type.
     private static final class Found {
         final List<Value> objects = new ArrayList<>();
         final List<String> labels = new ArrayList<>();
         boolean isUnknown;
         boolean isSensitive;
-    }
-
-    BodyDecoder(ModuleScope scope, Diagnostics errors) {
-        this.scope = scope;
-        this.errors = errors;
     }
 
     Value decode(Body written, BlockSchema schema, Map<String, Value> symbols) {

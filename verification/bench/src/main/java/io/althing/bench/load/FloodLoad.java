@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 
 /// Measures how much one user's floods delay another user's lock, and how two users share the
 /// cluster. `--outstanding` is the size of the floods of small requests.
-final class FloodLoad {
+record FloodLoad(Turn turn) {
     private static final String TOPIC = "flood";
     private static final String PASSWORD = "bench";
 
@@ -39,12 +39,6 @@ final class FloodLoad {
     private static final double WARM_UP_STEP_SECONDS = 4;
 
     private record Flow(Request request, int clients, double perSecond) {}
-
-    private final Turn turn;
-
-    FloodLoad(Turn turn) {
-        this.turn = turn;
-    }
 
     void run() throws IOException {
         createUsers();

@@ -22,17 +22,11 @@ import java.util.stream.Stream;
 /// journal can have entries that were never committed. But in Raft an entry's term and index
 /// determine all entries before it. So the log is the chain of predecessors of the most up-to-date
 /// entry, and each link of the chain can come from any member.
-final class MergedJournals {
+record MergedJournals(List<Path> dataDirectories) {
     /// The folder in a data directory with hard links to segments that the member may delete.
     private static final String KEPT = "kept-for-judge";
 
-    private final List<Path> dataDirectories;
-
     private record Link(LogEntry entry, LogPosition previous) {}
-
-    MergedJournals(List<Path> dataDirectories) {
-        this.dataDirectories = dataDirectories;
-    }
 
     /// Preserves the current segments until the next [#newestFirst]. Members delete a segment soon
     /// after a restart, so call this before a fault.

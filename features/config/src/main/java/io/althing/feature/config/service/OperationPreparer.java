@@ -17,13 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Prepares operations for the log: encrypts their secrets, and checks files with the JSON Schema
 /// of their namespace.
-final class OperationPreparer {
-    private final Secrets secrets;
-
-    OperationPreparer(Secrets secrets) {
-        this.secrets = secrets;
-    }
-
+record OperationPreparer(Secrets secrets) {
     /// Returns whether the operation may need to be prepared.
     static boolean concerns(ConfigOperation operation) {
         return operation instanceof ConfigOperation.ReleaseDraft

@@ -45,16 +45,8 @@ import java.util.function.Function;
 
 /// Implements the methods of the gRPC service `althing.v1.KeyTransactions`.
 
-final class KeyTransactionMethods {
+record KeyTransactionMethods(KeysReplica replica, KeysRequests requests) {
     private static final int PAGE_KEYS_MAX = 1_000;
-
-    private final KeysReplica replica;
-    private final KeysRequests requests;
-
-    KeyTransactionMethods(KeysReplica replica, KeysRequests requests) {
-        this.replica = replica;
-        this.requests = requests;
-    }
 
     void addTo(UnaryMethods methods) {
         methods.add(KeyTransactionsGrpc.getReadMethod(), this::read);

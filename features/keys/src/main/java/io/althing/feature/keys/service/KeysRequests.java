@@ -19,14 +19,8 @@ import java.util.concurrent.CompletableFuture;
 
 /// Replicates operations, and turns their refusals into errors.
 
-final class KeysRequests {
+record KeysRequests(KeysReplica replica) {
     private static final int SHOWN_EDGES_MAX = 10;
-
-    private final KeysReplica replica;
-
-    KeysRequests(KeysReplica replica) {
-        this.replica = replica;
-    }
 
     CompletableFuture<KeysResponse> send(Caller caller, KeysOperation operation) {
         Command command = KeysModule.MACHINE.command(caller, operation);

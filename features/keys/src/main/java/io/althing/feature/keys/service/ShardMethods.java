@@ -40,17 +40,9 @@ import java.util.concurrent.CompletableFuture;
 
 /// Implements the methods of the gRPC service `althing.v1.Shards`.
 
-final class ShardMethods {
+record ShardMethods(KeysReplica replica, KeysRequests requests) {
     private static final int DECISIONS_MAX = 1_000;
     private static final ReadPermission PARTICIPANT = ReadPermission.toWrite(KeysPermissions.PROTOCOL);
-
-    private final KeysReplica replica;
-    private final KeysRequests requests;
-
-    ShardMethods(KeysReplica replica, KeysRequests requests) {
-        this.replica = replica;
-        this.requests = requests;
-    }
 
     void addTo(UnaryMethods methods) {
         methods.add(

@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 
 /// Evaluates one function call. Most functions come from [Builtins]. This class implements those
 /// that need the evaluator: `try`, `can`, `templatefile` and `templatestring`.
-final class FunctionCall {
+record FunctionCall(Evaluator evaluator, Expr.Call call, Diagnostics errors) {
     private static final int MAX_TEMPLATE_DEPTH = 16;
 
     /// The functions that can return null. An unknown result of any other function is never null.
@@ -28,16 +28,6 @@ final class FunctionCall {
             Set.of(("element jsondecode lookup nonsensitive one sensitive templatefile"
                             + " templatestring tobool tolist tomap tonumber toset tostring yamldecode")
                     .split(" "));
-
-    private final Evaluator evaluator;
-    private final Expr.Call call;
-    private final Diagnostics errors;
-
-    FunctionCall(Evaluator evaluator, Expr.Call call, Diagnostics errors) {
-        this.evaluator = evaluator;
-        this.call = call;
-        this.errors = errors;
-    }
 
     Value result() {
         String name = call.name().replace("core::", "");

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// Parses expressions by recursive descent.
-final class ExprParser {
+record ExprParser(SourceCursor in) {
     private static final List<List<String>> PRECEDENCE = List.of(
             List.of("||"),
             List.of("&&"),
@@ -17,12 +17,6 @@ final class ExprParser {
             List.of("<=", ">=", "<", ">"),
             List.of("+", "-"),
             List.of("*", "/", "%"));
-
-    private final SourceCursor in;
-
-    ExprParser(SourceCursor in) {
-        this.in = in;
-    }
 
     Expr expression() {
         return in.nested(in.multiline, () -> {

@@ -9,17 +9,11 @@ import java.util.Objects;
 /// Decodes the numbers, strings and packed lists of an RDB file. On damaged input, the methods
 /// throw a [java.nio.BufferUnderflowException], an [IndexOutOfBoundsException] or an
 /// [IllegalArgumentException].
-final class RdbInput {
+record RdbInput(ByteBuffer bytes) {
     private static final int END = 0xFF;
 
     /// The maximum compression ratio of LZF: three compressed bytes expand to at most 264 bytes.
     private static final int EXPANSION_MAX = 88;
-
-    private final ByteBuffer bytes;
-
-    RdbInput(ByteBuffer bytes) {
-        this.bytes = bytes;
-    }
 
     int unsigned() {
         return Byte.toUnsignedInt(bytes.get());

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// The routes for applications, their clusters and their access keys. An application or a cluster
 /// exists as soon as it has a namespace. So creating one saves an empty draft of the namespace
 /// `application`, which Apollo also creates.
-final class AppRoutes {
+record AppRoutes(OpenApi api, DraftEditor drafts) {
     private record App(@Nullable String appId, @Nullable String name) {}
 
     private record EnvironmentClusters(String env, SortedSet<String> clusters) {}
@@ -43,14 +43,6 @@ final class AppRoutes {
 
     /// The body of a request that creates an application.
     private record NewApp(@Nullable App app) {}
-
-    private final OpenApi api;
-    private final DraftEditor drafts;
-
-    AppRoutes(OpenApi api, DraftEditor drafts) {
-        this.api = api;
-        this.drafts = drafts;
-    }
 
     List<ApolloRoute> all() {
         return List.of(

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Scripts edit the items of a branch in a draft, which is stored in a separate cluster named
 /// `CLUSTER~canary`. The draft's labels hold the rule that selects the clients.
-final class BranchRoutes {
+record BranchRoutes(OpenApi api) {
     private static final String CANARY = "canary";
 
     /// The suffix of the cluster that holds a branch. Apollo allows no `~` in cluster names, so a
@@ -115,12 +115,6 @@ final class BranchRoutes {
             String values = branch.file().labels().getOrDefault(name, "");
             return values.isEmpty() ? Collections.emptySortedSet() : new TreeSet<>(List.of(values.split(",", -1)));
         }
-    }
-
-    private final OpenApi api;
-
-    BranchRoutes(OpenApi api) {
-        this.api = api;
     }
 
     static boolean isBranch(String cluster) {

@@ -19,7 +19,7 @@ import java.util.function.UnaryOperator;
 /// Edits and releases the drafts of namespaces. Scripts change one item at a time, and may do so
 /// concurrently. So each edit reads the draft, writes it conditionally, and is retried after a
 /// conflict.
-final class DraftEditor {
+record DraftEditor(ConfigAccess access) {
     private static final int ATTEMPTS_MAX = 20;
 
     /// The state of a namespace as an editor sees it.
@@ -66,12 +66,6 @@ final class DraftEditor {
                     ? draft.withText(PropertiesText.rebase(base.text(), draft.text(), released.text()))
                     : draft;
         }
-    }
-
-    private final ConfigAccess access;
-
-    DraftEditor(ConfigAccess access) {
-        this.access = access;
     }
 
     CompletableFuture<Edited> read(Caller caller, NamespaceId id) {

@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /// Lists and creates namespaces.
-final class NamespaceRoutes {
+record NamespaceRoutes(OpenApi api) {
     /// The body of a request that creates a namespace.
     private record Body(
             @Nullable String name,
@@ -35,12 +35,6 @@ final class NamespaceRoutes {
     /// The response to a query for a namespace's edit lock. It always reports "not locked", because
     /// concurrent edits are not lost here and need no lock.
     private record Lock(String namespaceName, boolean isLocked) {}
-
-    private final OpenApi api;
-
-    NamespaceRoutes(OpenApi api) {
-        this.api = api;
-    }
 
     List<ApolloRoute> all() {
         return List.of(

@@ -17,16 +17,8 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /// The routes that release a namespace, return its latest release, and roll a release back.
-final class ReleaseRoutes {
+record ReleaseRoutes(OpenApi api, DraftEditor drafts) {
     private static final int HISTORY_STEP = 20;
-
-    private final OpenApi api;
-    private final DraftEditor drafts;
-
-    ReleaseRoutes(OpenApi api, DraftEditor drafts) {
-        this.api = api;
-        this.drafts = drafts;
-    }
 
     List<ApolloRoute> all() {
         return List.of(

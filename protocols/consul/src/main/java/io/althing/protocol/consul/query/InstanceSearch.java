@@ -19,17 +19,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
 
 /// Finds the instances that a prepared query describes.
-final class InstanceSearch {
-    private final RegistryView registry;
-    private final PreparedQuery.Target target;
-    private final Predicate<String> isReadable;
-
-    InstanceSearch(RegistryView registry, PreparedQuery.Target target, Predicate<String> isReadable) {
-        this.isReadable = isReadable;
-        this.registry = registry;
-        this.target = target;
-    }
-
+record InstanceSearch(RegistryView registry, PreparedQuery.Target target, Predicate<String> isReadable) {
     /// Returns the matching instances in random order, except that those on the node `near` come
     /// first.
     ///

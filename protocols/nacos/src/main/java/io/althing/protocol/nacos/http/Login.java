@@ -11,16 +11,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /// Handles a login, which exchanges the password of one of the cluster's users for a token.
-final class Login {
+record Login(ProtocolContext context) {
     /// The placeholder token that a login returns while authentication is off. Any token is
     /// accepted then.
     private static final String NO_TOKEN = "authentication-is-off";
-
-    private final ProtocolContext context;
-
-    Login(ProtocolContext context) {
-        this.context = context;
-    }
 
     CompletableFuture<NacosHttpResponse> respond(NacosHttpRequest call) {
         String name = call.parameter("username");

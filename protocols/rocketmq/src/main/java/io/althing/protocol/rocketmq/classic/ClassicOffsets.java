@@ -15,13 +15,7 @@ import java.util.concurrent.CompletableFuture;
 
 /// Handles the requests about offsets: the first and last offsets of a queue, and the committed
 /// offsets of consumer groups.
-final class ClassicOffsets {
-    private final MessagingAccess access;
-
-    ClassicOffsets(MessagingAccess access) {
-        this.access = access;
-    }
-
+record ClassicOffsets(MessagingAccess access) {
     /// Returns the committed offset of a group in a queue. As in RocketMQ, a group without an
     /// offset gets 0 if the queue still has its first message. Otherwise it gets `NOT_FOUND`, and
     /// the consumer decides where to start.

@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 
 /// Handles the requests that find messages by key, by the id that the producer has assigned, and by
 /// the id that the broker has assigned.
-final class ClassicSearches {
+record ClassicSearches(MessagingAccess access, BrokerAddresses addresses) {
     @Limit(
             of = "results of a search of RocketMQ's classic clients",
             per = Limit.Per.REQUEST,
@@ -34,14 +34,6 @@ final class ClassicSearches {
 
     /// The protocol has no paging, so one request reads several pages of a search.
     private static final int PAGES_MAX = 16;
-
-    private final MessagingAccess access;
-    private final BrokerAddresses addresses;
-
-    ClassicSearches(MessagingAccess access, BrokerAddresses addresses) {
-        this.access = access;
-        this.addresses = addresses;
-    }
 
     CompletableFuture<RemotingReply> find(ClassicCall call) {
         var request = call.request();

@@ -28,13 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /// Handles the requests with which RocketMQ's tool `mqadmin` manages and inspects consumer groups.
-final class MqadminGroups {
-    private final MessagingAccess access;
-
-    MqadminGroups(MessagingAccess access) {
-        this.access = access;
-    }
-
+record MqadminGroups(MessagingAccess access) {
     /// Creates or updates a group. An existing group keeps its retry delays.
     CompletableFuture<RemotingReply> save(ClassicCall call) {
         ObjectNode body = RemotingJson.read(call.request().body().array());

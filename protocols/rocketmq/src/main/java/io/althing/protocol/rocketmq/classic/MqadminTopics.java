@@ -30,7 +30,7 @@ import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
 /// Handles the requests with which RocketMQ's tool `mqadmin` manages and inspects topics.
-final class MqadminTopics {
+record MqadminTopics(MessagingAccess access) {
     /// The maximum length of a list. RocketMQ's protocol has no paging, so a list must fit into one
     /// response.
     @Limit(of = "topics or groups in a list of mqadmin", per = Limit.Per.REQUEST)
@@ -44,12 +44,6 @@ final class MqadminTopics {
             "FIFO", TopicType.ORDERED,
             "DELAY", TopicType.DELAYED,
             "TRANSACTION", TopicType.TRANSACTIONAL);
-
-    private final MessagingAccess access;
-
-    MqadminTopics(MessagingAccess access) {
-        this.access = access;
-    }
 
     /// Creates or updates a topic. An existing topic keeps its retention and its quota.
     CompletableFuture<RemotingReply> save(ClassicCall call) {

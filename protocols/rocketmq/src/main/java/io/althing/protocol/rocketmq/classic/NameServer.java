@@ -15,20 +15,10 @@ import java.util.concurrent.CompletableFuture;
 /// Consumers see a single broker, `althing`, at the member that they ask, so each queue has one
 /// reader. But a producer retries a failed send only at a broker with a different name. The route
 /// therefore lists one extra, write-only broker for each other member, with the same queues.
-final class NameServer {
+record NameServer(MessagingAccess access, boolean createsTopics, BrokerAddresses addresses) {
     static final int READ = 4;
     static final int READ_WRITE = 6;
     private static final int WRITE = 2;
-
-    private final MessagingAccess access;
-    private final boolean createsTopics;
-    private final BrokerAddresses addresses;
-
-    NameServer(MessagingAccess access, boolean createsTopics, BrokerAddresses addresses) {
-        this.access = access;
-        this.createsTopics = createsTopics;
-        this.addresses = addresses;
-    }
 
     CompletableFuture<RemotingReply> route(ClassicCall call) {
         String name = AwaitedReplies.storedName(access, call.caller(), ClassicNames.topic(call.request()));

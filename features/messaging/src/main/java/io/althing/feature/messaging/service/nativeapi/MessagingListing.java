@@ -22,19 +22,9 @@ import java.util.Objects;
 
 /// Lists the topics and groups in one view of the state, and omits those that the caller may not
 /// read.
-final class MessagingListing {
+record MessagingListing(MessagingAccess access, MessagingReader reader, Caller caller) {
     private static final int LIMIT = 100;
     private static final int LIMIT_MAX = 1_000;
-
-    private final MessagingAccess access;
-    private final MessagingReader reader;
-    private final Caller caller;
-
-    MessagingListing(MessagingAccess access, MessagingReader reader, Caller caller) {
-        this.access = access;
-        this.reader = reader;
-        this.caller = caller;
-    }
 
     private static int limit(int requested) {
         return requested <= 0 ? LIMIT : Math.min(requested, LIMIT_MAX);

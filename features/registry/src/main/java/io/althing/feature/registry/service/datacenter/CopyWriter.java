@@ -22,7 +22,7 @@ import java.util.function.Function;
 
 /// Reads the local copies of other data centres' registries, and writes changes of them to the log.
 /// Large changes are written as several consecutive entries.
-final class CopyWriter {
+record CopyWriter(ControllerContext context) {
     private static final System.Logger LOG = System.getLogger(CopyWriter.class.getName());
 
     /// The maximum number of operations in one log entry. Members can apply nothing else while they
@@ -31,12 +31,6 @@ final class CopyWriter {
 
     private static final int BYTES_MAX = 256 << 10;
     private static final long FAILED = -1;
-
-    private final ControllerContext context;
-
-    CopyWriter(ControllerContext context) {
-        this.context = context;
-    }
 
     /// Returns the stored state of a data centre. If none is stored, returns an empty state with
     /// the revision 0.

@@ -14,13 +14,7 @@ import java.util.concurrent.CompletableFuture;
 /// Rejects a branch whose target topic does not accept its type of message. A stored branch cannot
 /// be corrected, so its call would be retried forever. A missing or full topic is not rejected,
 /// because the call succeeds once an operator has fixed that.
-final class TopicTargets {
-    private final MessagingAccess access;
-
-    TopicTargets(MessagingAccess access) {
-        this.access = access;
-    }
-
+record TopicTargets(MessagingAccess access) {
     /// Checks the branches. The future fails with `INVALID_ARGUMENT` if a topic does not accept a
     /// branch's message. Reads nothing if no branch goes to a topic.
     CompletableFuture<?> check(Caller caller, List<BranchSpec> branches) {

@@ -25,7 +25,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /// Builds the API's descriptions and lists of transactions for one caller, from one view of the
 /// state.
-final class TransactionDescriptions {
+record TransactionDescriptions(TransactionAccess access, TransactionReader reader, Caller caller) {
     private static final Mapping<io.althing.feature.transactions.state.model.BranchTimes, BranchTimes> TIMES =
             Mapping.of(io.althing.feature.transactions.state.model.BranchTimes.class, BranchTimes.class);
     private static final int LIST_DEFAULT = 100;
@@ -43,16 +43,6 @@ final class TransactionDescriptions {
 
     /// The size limit of a response with more than one description.
     private static final int SEVERAL_BYTES_MAX = 1 << 20;
-
-    private final TransactionAccess access;
-    private final TransactionReader reader;
-    private final Caller caller;
-
-    TransactionDescriptions(TransactionAccess access, TransactionReader reader, Caller caller) {
-        this.access = access;
-        this.reader = reader;
-        this.caller = caller;
-    }
 
     /// @param whole the name of a branch that is never shortened; empty for none
     TransactionDescription describe(String id, String whole) {
