@@ -164,11 +164,7 @@ public final class CommonOptions implements HasArguments {
     /// Converts a command-line argument to bytes. With `--escaped`, escape sequences such as `\n`
     /// are interpreted.
     public Bytes bytes(String argument) {
-        try {
-            return isEscaped ? EscapedText.unescaped(argument) : Bytes.of(argument);
-        } catch (IllegalArgumentException e) {
-            throw CommandFailure.misused(String.valueOf(e.getMessage()));
-        }
+        return isEscaped ? EscapedText.unescaped(argument) : Bytes.of(argument);
     }
 
     public Bytes key(String argument) {

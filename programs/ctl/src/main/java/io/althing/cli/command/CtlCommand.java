@@ -24,12 +24,17 @@ import org.jspecify.annotations.Nullable;
 /// rarely used properties of picocli.
 public abstract class CtlCommand implements Callable<Integer>, HasArguments {
     protected final CommonOptions commonOptions = new CommonOptions();
-    private final List<HasArguments> parts = new ArrayList<>(List.of(commonOptions));
+    private final List<HasArguments> parts = new ArrayList<>();
 
     @Override
     public void declare(Arguments arguments) {
+        commonOptions.declare(arguments);
+        declareFirst(arguments);
         parts.forEach(part -> part.declare(arguments));
     }
+
+    /// Lets a base class declare arguments that come before the fields of its subclasses.
+    protected void declareFirst(Arguments arguments) {}
 
     /// Declares a group of options that several commands share, and returns the group.
     protected final <T extends HasArguments> T include(T group) {

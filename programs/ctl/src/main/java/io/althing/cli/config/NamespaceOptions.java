@@ -1,7 +1,6 @@
 package io.althing.cli.config;
 
 import io.althing.cli.command.Arguments;
-import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.HasArguments;
 import io.althing.client.config.ConfigName;
 
@@ -30,10 +29,6 @@ final class NamespaceOptions implements HasArguments {
     }
 
     ConfigName name() {
-        try {
-            return new ConfigName(organisation, application, environment, cluster, namespace);
-        } catch (IllegalArgumentException e) {
-            throw CommandFailure.misused(String.valueOf(e.getMessage()));
-        }
+        return new ConfigName(organisation, application, environment, cluster, namespace);
     }
 }

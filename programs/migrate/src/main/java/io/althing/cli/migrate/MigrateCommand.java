@@ -100,8 +100,7 @@ public abstract class MigrateCommand extends ClusterCommand {
     }
 
     @Override
-    public void declare(Arguments arguments) {
-        super.declare(arguments);
+    protected void declareFirst(Arguments arguments) {
         arguments.name(
                 system,
                 description,

@@ -1,5 +1,7 @@
 package io.althing.client.transaction;
 
+import io.althing.api.mapping.Mapping;
+import io.althing.api.v1.BranchTimes;
 import io.althing.client.kv.Bytes;
 import java.time.Instant;
 import java.util.List;
@@ -31,6 +33,8 @@ public record BranchDescription(
         List<String> locks,
         boolean isShortened,
         Times times) {
+    private static final Mapping<BranchTimes, Times> TIMES = Mapping.of(BranchTimes.class, Times.class)
+            .nullable("tried", "forward", "forwardEnded", "backward", "backwardEnded");
     private static final String PREFIX = "BRANCH_";
 
     public BranchDescription {
@@ -66,17 +70,7 @@ public record BranchDescription(
             @Nullable Instant forward,
             @Nullable Instant forwardEnded,
             @Nullable Instant backward,
-            @Nullable Instant backwardEnded) {
-        static Times of(io.althing.api.v1.BranchTimes wire) {
-            return new Times(
-                    Instant.ofEpochMilli(wire.getAddedMillis()),
-                    TransactionSummary.instant(wire.getTriedMillis()),
-                    TransactionSummary.instant(wire.getForwardMillis()),
-                    TransactionSummary.instant(wire.getForwardEndedMillis()),
-                    TransactionSummary.instant(wire.getBackwardMillis()),
-                    TransactionSummary.instant(wire.getBackwardEndedMillis()));
-        }
-    }
+            @Nullable Instant backwardEnded) {}
 
     static BranchDescription of(io.althing.api.v1.BranchDescription wire) {
         return new BranchDescription(
@@ -91,6 +85,6 @@ public record BranchDescription(
                 wire.getStuck(),
                 wire.getLocksList(),
                 wire.getShortened(),
-                Times.of(wire.getTimes()));
+                TIMES.apply(wire.getTimes()));
     }
 }

@@ -3,7 +3,7 @@ package io.althing.cli.migrate.consul;
 import static io.althing.cli.migrate.JsonServer.text;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
 import io.althing.cli.command.PermanenceOption;
 import io.althing.cli.migrate.Inventory;
 import io.althing.cli.migrate.JsonServer;
@@ -22,9 +22,9 @@ import java.util.stream.Collectors;
 
 /// The command `migrate from consul`. It copies keys, prepared queries, external services and ACLs.
 public final class ConsulMigration extends MigrateCommand {
-    private final TargetPort targetPort = new TargetPort(commonOptions, "consul", "http", 8500);
-    private final PermanenceOption permanence = new PermanenceOption();
-    private boolean isWithoutAcls;
+    private final TargetPort targetPort = include(new TargetPort(commonOptions, "consul", "http", 8500));
+    private final PermanenceOption permanence = include(new PermanenceOption());
+    private final Argument<Boolean> isWithoutAcls = flag("--without-acls", "leave policies, roles and tokens out");
 
     public ConsulMigration() {
         super(
@@ -33,14 +33,6 @@ public final class ConsulMigration extends MigrateCommand {
                 "a file of `consul snapshot save` or `consul kv export`",
                 "Copy the prepared queries, external services and ACLs of Consul, and from a file its keys. Its"
                         + " management token is read from $ALTHING_FROM_PASSWORD.");
-    }
-
-    @Override
-    public void declare(Arguments arguments) {
-        super.declare(arguments);
-        targetPort.declare(arguments);
-        permanence.declare(arguments);
-        arguments.flag("--without-acls", "leave policies, roles and tokens out", value -> isWithoutAcls = value);
     }
 
     private ConsulHttp connect(URI address, String token) throws IOException {
@@ -114,7 +106,7 @@ public final class ConsulMigration extends MigrateCommand {
         if (target.isOtherThanAlthing()) {
             throw targetPort.notAMember();
         }
-        if (!data.tokens().isEmpty() && isWithoutAcls) {
+        if (!data.tokens().isEmpty() && isWithoutAcls.get()) {
             inventory.mention("policies, roles and tokens", "--without-acls leaves them out");
         } else if (!data.tokens().isEmpty()) {
             if (!target.hasAcls()) {

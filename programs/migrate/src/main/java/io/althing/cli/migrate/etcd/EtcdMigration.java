@@ -1,6 +1,6 @@
 package io.althing.cli.migrate.etcd;
 
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.importer.ImportEntry;
 import io.althing.cli.importer.ImportFormatException;
@@ -27,8 +27,9 @@ import java.util.TreeMap;
 /// The command `migrate from etcd`. Even a running etcd is read through a snapshot, because no
 /// other call returns the password hashes.
 public final class EtcdMigration extends MigrateCommand {
-    private String prefix = "";
-    private final EtcdConnector running = new EtcdConnector();
+    private final Argument<String> prefix =
+            option("--prefix", "PREFIX", "only the keys with this prefix, and no users");
+    private final EtcdConnector running = include(new EtcdConnector());
 
     public EtcdMigration() {
         super(
@@ -36,13 +37,6 @@ public final class EtcdMigration extends MigrateCommand {
                 "URL",
                 "a file of `etcdctl snapshot save`, or of `etcdctl get --prefix -w json`",
                 "Copy the roles and users of etcd 3.4 to 3.6, and from a file also its keys.");
-    }
-
-    @Override
-    public void declare(Arguments arguments) {
-        super.declare(arguments);
-        arguments.option("--prefix", "PREFIX", "only the keys with this prefix, and no users", value -> prefix = value);
-        running.declare(arguments);
     }
 
     @Override
@@ -70,7 +64,8 @@ public final class EtcdMigration extends MigrateCommand {
     }
 
     private void addUsers(EtcdSnapshots.Content content, Althing althing, Inventory inventory) {
-        if (prefix.isEmpty() && !(content.roles().isEmpty() && content.users().isEmpty())) {
+        if (prefix.get().isEmpty()
+                && !(content.roles().isEmpty() && content.users().isEmpty())) {
             inventory.add(EtcdParts.roles(content.roles(), althing.access()));
             inventory.add(EtcdParts.users(content.users(), althing.access()));
             for (String name : althing.access().users().await()) {
@@ -112,7 +107,7 @@ public final class EtcdMigration extends MigrateCommand {
     }
 
     private void addKeys(List<KeyValue> keys, Althing althing, Inventory inventory) {
-        Keys wanted = Keys.prefix(commonOptions.bytes(prefix));
+        Keys wanted = Keys.prefix(commonOptions.bytes(prefix.get()));
         List<KeyValue> lasting = new ArrayList<>();
         for (KeyValue each : keys) {
             if (wanted.contains(each.key()) && each.lease() == 0) {
@@ -128,7 +123,7 @@ public final class EtcdMigration extends MigrateCommand {
 
     @Override
     protected void readRunning(String address, Althing althing, Inventory inventory) throws IOException {
-        if (!prefix.isEmpty()) {
+        if (!prefix.get().isEmpty()) {
             throw CommandFailure.misused(
                     "--from copies only users and roles: copy keys with `ctl migrate follow etcd`");
         }

@@ -3,7 +3,7 @@ package io.althing.cli.migrate.live;
 import io.althing.api.v1.Migration;
 import io.althing.api.v1.MigrationDifferences;
 import io.althing.api.v1.RecordMigrationComparisonRequest;
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.migrate.engine.Waits;
 import io.althing.cli.terminal.Json;
@@ -19,21 +19,11 @@ final class LiveVerifyCommand extends SourceCommand {
     private static final int EXAMPLES_MAX = 10;
     private static final Duration RECHECK = Duration.ofMillis(300);
 
-    private int settleSeconds = 15;
+    private final Argument<Integer> settleSeconds =
+            option("--settle", "SECONDS", "how long a difference must last to count; 15 by default", 15);
 
     LiveVerifyCommand(SourceKind system) {
         super(system, "Compare a running " + system.kind() + " with the cluster, and name each difference.");
-    }
-
-    @Override
-    public void declare(Arguments arguments) {
-        super.declare(arguments);
-        arguments.option(
-                "--settle",
-                "SECONDS",
-                "how long a difference must last to count; 15 by default",
-                int.class,
-                value -> settleSeconds = value);
     }
 
     @Override
@@ -49,7 +39,7 @@ final class LiveVerifyCommand extends SourceCommand {
         try (SourceKind.Link link = link(althing)) {
             Map<String, String> lasting = link.differences(migration);
             for (long began = System.nanoTime();
-                    !lasting.isEmpty() && !Waits.hasPassed(Duration.ofSeconds(settleSeconds), began); ) {
+                    !lasting.isEmpty() && !Waits.hasPassed(Duration.ofSeconds(settleSeconds.get()), began); ) {
                 Waits.pause(RECHECK);
                 lasting.keySet().retainAll(link.differences(migration).keySet());
             }

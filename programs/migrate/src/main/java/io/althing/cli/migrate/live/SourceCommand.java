@@ -27,8 +27,7 @@ abstract class SourceCommand extends ClusterCommand {
     }
 
     @Override
-    public void declare(Arguments arguments) {
-        super.declare(arguments);
+    protected void declareFirst(Arguments arguments) {
         arguments.name(system.kind(), description);
         arguments.option(
                 "--from",

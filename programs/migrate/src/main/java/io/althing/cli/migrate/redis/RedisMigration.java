@@ -2,7 +2,7 @@ package io.althing.cli.migrate.redis;
 
 import static io.althing.cli.migrate.redis.RespConnection.command;
 
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
 import io.althing.cli.migrate.Inventory;
 import io.althing.cli.migrate.MigrateCommand;
 import io.althing.cli.migrate.TargetPort;
@@ -45,9 +45,12 @@ public final class RedisMigration extends MigrateCommand {
     /// live differ by the duration of the requests.
     private static final long EXPIRY_TOLERANCE_MILLIS = 10_000;
 
-    private final TargetPort targetPort = new TargetPort(commonOptions, "redis", "redis", 6379);
-    private String user = "";
-    private String prefix = "";
+    private final TargetPort targetPort = include(new TargetPort(commonOptions, "redis", "redis", 6379));
+    private final Argument<String> prefix = option("--prefix", "PREFIX", "only the keys with this prefix");
+    private final Argument<String> user = option(
+            "--from-user",
+            "NAME",
+            "user of Redis; the password, also of the default user, is read from $ALTHING_FROM_PASSWORD");
     private @Nullable RespConnection target;
 
     public RedisMigration() {
@@ -59,18 +62,6 @@ public final class RedisMigration extends MigrateCommand {
     }
 
     @Override
-    public void declare(Arguments arguments) {
-        super.declare(arguments);
-        targetPort.declare(arguments);
-        arguments.option("--prefix", "PREFIX", "only the keys with this prefix", value -> prefix = value);
-        arguments.option(
-                "--from-user",
-                "NAME",
-                "user of Redis; the password, also of the default user, is read from $ALTHING_FROM_PASSWORD",
-                value -> user = value);
-    }
-
-    @Override
     protected void readFile(Path file, Althing althing, Inventory inventory) throws IOException {
         add(RdbFile.read(file), inventory);
     }
@@ -79,7 +70,8 @@ public final class RedisMigration extends MigrateCommand {
     protected void readRunning(String address, Althing althing, Inventory inventory) throws IOException {
         URI uri = targetPort.source(address);
         List<RedisEntry> entries = new ArrayList<>();
-        try (var source = new RespConnection(uri, targetPort.tls(), user, sourcePassword(), commonOptions.timeout())) {
+        try (var source =
+                new RespConnection(uri, targetPort.tls(), user.get(), sourcePassword(), commonOptions.timeout())) {
             String info = source.ask(command("INFO")).getFirst().utf8();
             if (info.contains("cluster_enabled:1")) {
                 inventory.omit(
@@ -143,7 +135,7 @@ public final class RedisMigration extends MigrateCommand {
     }
 
     private boolean isWanted(Bytes key) {
-        return key.startsWith(commonOptions.bytes(prefix));
+        return key.startsWith(commonOptions.bytes(prefix.get()));
     }
 
     private void add(List<RedisEntry> entries, Inventory inventory) throws IOException {

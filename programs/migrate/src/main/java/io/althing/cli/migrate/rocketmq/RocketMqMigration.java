@@ -1,6 +1,6 @@
 package io.althing.cli.migrate.rocketmq;
 
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
 import io.althing.cli.migrate.Inventory;
 import io.althing.cli.migrate.MigrateCommand;
 import io.althing.cli.migrate.engine.Part;
@@ -31,8 +31,9 @@ public final class RocketMqMigration extends MigrateCommand {
     private record Progress(String topic, String group, List<Long> offsets) {}
 
     private final List<SourceBroker> brokers = new ArrayList<>();
-    private String accessKey = "";
-    private String skipped = "";
+    private final Argument<String> accessKey = option(
+            "--access-key", "KEY", "of an administrator of RocketMQ; its secret is read from $ALTHING_FROM_PASSWORD");
+    private final Argument<String> skipped = option("--skip", "TOPICS", "topics that do not move, separated by commas");
 
     public RocketMqMigration() {
         super(
@@ -40,17 +41,6 @@ public final class RocketMqMigration extends MigrateCommand {
                 "NAME-SERVER:PORT",
                 "the folder store of a stopped broker, or a folder with those of all brokers",
                 "Copy RocketMQ's topics and groups, and the messages that are not yet consumed.");
-    }
-
-    @Override
-    public void declare(Arguments arguments) {
-        super.declare(arguments);
-        arguments.option(
-                "--access-key",
-                "KEY",
-                "of an administrator of RocketMQ; its secret is read from $ALTHING_FROM_PASSWORD",
-                value -> accessKey = value);
-        arguments.option("--skip", "TOPICS", "topics that do not move, separated by commas", value -> skipped = value);
     }
 
     @Override
@@ -64,7 +54,7 @@ public final class RocketMqMigration extends MigrateCommand {
         brokers.clear();
         // The first name server is enough, because each one knows all brokers.
         RunningBroker.connectAll(
-                address.split(";", 2)[0], new RunningBroker.Login(accessKey, sourcePassword()), this::add);
+                address.split(";", 2)[0], new RunningBroker.Login(accessKey.get(), sourcePassword()), this::add);
         read(althing, inventory);
     }
 
@@ -76,7 +66,8 @@ public final class RocketMqMigration extends MigrateCommand {
         for (SourceBroker broker : brokers) {
             delivered.add(DelayedMessages.Delivered.of(broker));
         }
-        var catalog = new SourceCatalog(inventory, Set.copyOf(List.of(skipped.split(","))));
+        var catalog =
+                new SourceCatalog(inventory, Set.copyOf(List.of(skipped.get().split(","))));
         for (SourceBroker broker : brokers) {
             catalog.add(broker);
         }

@@ -1,6 +1,6 @@
 package io.althing.cli.migrate.zookeeper;
 
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
 import io.althing.cli.migrate.Inventory;
 import io.althing.cli.migrate.MigrateCommand;
 import io.althing.cli.migrate.engine.Part;
@@ -16,13 +16,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// The command `migrate from zookeeper`. It copies the znodes of a data directory.
 public final class ZooKeeperMigration extends MigrateCommand {
     private static final String SYSTEM = "/zookeeper";
 
-    private @Nullable Path logs;
+    private final Argument<Path> logs =
+            option("--log-dir", "DIR", "dataLogDir of the server, if it has one", Path.class);
 
     public ZooKeeperMigration() {
         this(
@@ -48,20 +48,13 @@ public final class ZooKeeperMigration extends MigrateCommand {
     }
 
     @Override
-    public void declare(Arguments arguments) {
-        super.declare(arguments);
-        arguments.option(
-                "--log-dir", "DIR", "dataLogDir of the server, if it has one", Path.class, value -> logs = value);
-    }
-
-    @Override
     protected String effectOfReplace() {
         return "deletes the cluster's whole tree, also the nodes that the source lacks, after saving a snapshot";
     }
 
     @Override
     protected void readFile(Path file, Althing althing, Inventory inventory) throws IOException {
-        var source = ZooKeeperDataDirectory.read(file, logs == null ? file : logs);
+        var source = ZooKeeperDataDirectory.read(file, logs.isPresent() ? logs.get() : file);
         List<Znode> nodes = new ArrayList<>();
         for (Znode node : source.nodes()) {
             if (node.kind() == Znode.Kind.EPHEMERAL) {
