@@ -2,7 +2,6 @@ package io.althing.platform.read;
 
 import io.althing.node.Member;
 import io.althing.platform.error.ErrorKind;
-import io.althing.platform.error.RequestException;
 import io.althing.store.engine.EngineClosedException;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.VersionCompactedException;
@@ -17,7 +16,8 @@ public final class OwnState {
     ///
     /// @param read computes the result; it is called again with a newer state if a compaction
     ///     removes the state that it is reading
-    /// @throws RequestException with `UNAVAILABLE` while the store is closed
+    /// @throws io.althing.platform.error.RequestException with `UNAVAILABLE` while the store is
+    ///     closed
     public static <T> T read(Member member, int stateMachine, Function<KeyspaceView, T> read) {
         return read(() -> read.apply(member.store().keys(stateMachine)));
     }

@@ -4,7 +4,6 @@ import io.althing.feature.transactions.state.model.RetryPolicy;
 import io.althing.feature.transactions.state.model.Transaction;
 import io.althing.feature.transactions.state.model.TransactionKind;
 import io.althing.feature.transactions.state.model.TransactionState;
-import io.althing.platform.encoding.Fingerprints;
 import io.althing.platform.encoding.ValueCodec;
 import io.althing.store.data.Digests;
 import java.nio.ByteBuffer;
@@ -41,7 +40,7 @@ record StoredOutcome(
                 fingerprint);
     }
 
-    /// Returns a hash of all fields of a request. It is stored, so unlike [Fingerprints#of] it must
+    /// Returns a hash of all fields of a request. It is stored, so unlike `Fingerprints.of` it must
     /// leave the lowest bit unchanged.
     static long fingerprintOf(TransactionOperation.Begin begin) {
         byte[] hash = Digests.sha256().digest(BEGIN.encode(begin).bytes().array());

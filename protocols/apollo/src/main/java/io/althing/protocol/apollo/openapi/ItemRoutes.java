@@ -2,7 +2,6 @@ package io.althing.protocol.apollo.openapi;
 
 import io.althing.feature.config.state.model.NamespaceFile;
 import io.althing.platform.error.ErrorKind;
-import io.althing.platform.error.RequestException;
 import io.althing.protocol.apollo.http.ApolloRequest;
 import io.althing.protocol.apollo.http.ApolloResponse;
 import io.althing.protocol.apollo.http.ApolloRoute;
@@ -128,7 +127,8 @@ final class ItemRoutes {
     /// Reads the item from the request's body.
     ///
     /// @param key the key in the path, or an empty string if the path has none
-    /// @throws RequestException if the key or the value is missing, or the body has a different key
+    /// @throws io.althing.platform.error.RequestException if the key or the value is missing, or
+    ///     the body has a different key
     ///     than the path
     private static Item item(Call call, String key) {
         var body = call.request().body(Body.class);

@@ -4,7 +4,6 @@ import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.ClientAuthentication;
 import io.althing.platform.endpoint.CertificateUser;
 import io.althing.platform.error.ErrorKind;
-import io.althing.platform.error.RequestException;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.platform.usage.ClientMeter;
 import io.althing.store.auth.Caller;
@@ -27,7 +26,8 @@ public final class NacosAuthenticator {
     ///
     /// @param token the client's token; null or empty if it sent none
     /// @param certificateUser the user named in the client's certificate; empty if there is none
-    /// @throws RequestException if authentication is on and the route does not admit the client
+    /// @throws io.althing.platform.error.RequestException if authentication is on and the route
+    ///     does not admit the client
     public Caller find(RouteAccess access, @Nullable String token, CertificateUser certificateUser, ClientMeter meter) {
         Caller caller = authentication.caller(token == null || token.isEmpty() ? null : token, certificateUser);
         if (caller.user() == null && !authentication.admits(access, caller)) {
