@@ -23,7 +23,7 @@ final class TestRun {
     /// A commit whose files have all passed the check of the formatting and the static analysis. Both
     /// leave out the files that have not changed since, which saves about eight minutes of CPU time.
     /// The nightly run checks all files, so move this to a commit that it has passed.
-    private static final String ALL_CHECKED = "c1a38b103cdfc87e3de26e7ae25cfebb2eae8855";
+    private static final String ALL_CHECKED = "6a83034403af20c8f42594852358a722341fff95";
 
     private static final int CORES = Runtime.getRuntime().availableProcessors();
     private static final int MODULES_AT_ONCE = Math.min(2 * CORES, 4);
