@@ -58,6 +58,7 @@ class TestHarnessRulesTest {
                         "ImmediateExitTest",
                         "LargeJournalTest",
                         "LauncherCommandsTest",
+                        "ProcessRuntimeTest",
                         "ProcessesTest",
                         "SelfSignedKeys",
                         "ZooKeeperDataDirectoryTest");

@@ -276,6 +276,7 @@ class LocksServiceTest {
                         .setClaimant(claimant(one))
                         .setToken(token)
                         .setAlone(1)
+                        .setClient(Holder.getDefaultInstance().getClient())
                         .build());
         assertThat(state.getWaiting(0).getClaimant()).isEqualTo(claimant(two));
     }

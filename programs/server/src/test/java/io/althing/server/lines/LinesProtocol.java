@@ -132,7 +132,10 @@ final class LinesProtocol implements Protocol {
                 }
                 case "GET" -> get(words[1], value -> send(context, value));
                 case "WAIT" -> await(context, KeyRange.single(Bytes.utf8(words[1])));
-                case "WHO" -> send(context, client.address() + " " + client.certificateUser());
+                case "WHO" ->
+                    send(
+                            context,
+                            client.address() + " " + client.certificateUser().name());
                 default -> throw new IllegalArgumentException(line);
             }
         }
