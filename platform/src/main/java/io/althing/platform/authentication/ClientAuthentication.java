@@ -20,7 +20,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -184,19 +183,6 @@ public final class ClientAuthentication {
     /// @param reply is called once with the result, either on another thread or before this method
     ///     returns
     public void checkPassword(String user, String address, String password, Consumer<Outcome<CheckedPassword>> reply) {
-        checkPassword(user, address, password, _ -> false, reply);
-    }
-
-    /// Checks a password, and skips the expensive comparison if it is already known to match.
-    ///
-    /// @param isKnown receives the user's password hash, and returns whether the password is known
-    ///     to match it
-    void checkPassword(
-            String user,
-            String address,
-            String password,
-            Predicate<String> isKnown,
-            Consumer<Outcome<CheckedPassword>> reply) {
         member.awaitLinearizable(outcome -> {
             switch (outcome) {
                 case Outcome.Unavailable<?> failure -> reply.accept(failure.retyped());
@@ -207,7 +193,6 @@ public final class ClientAuthentication {
                                 user,
                                 address,
                                 password,
-                                isKnown,
                                 checked -> reply.accept(new Outcome.Answered<>(checked)));
                     } catch (RejectedExecutionException _) {
                         reply.accept(new Outcome.Unavailable<>(Outcome.Reason.OVERLOADED, true));
@@ -222,12 +207,7 @@ public final class ClientAuthentication {
     ///
     /// @throws RejectedExecutionException if too many checks are waiting
     public void checkPassword(
-            AuthState auth,
-            String user,
-            String address,
-            String password,
-            Predicate<String> isKnown,
-            Consumer<CheckedPassword> then) {
+            AuthState auth, String user, String address, String password, Consumer<CheckedPassword> then) {
         Consumer<CheckedPassword> audited = checked -> {
             if (checked.check() != PasswordCheck.CORRECT) {
                 loginFailed(user, address);
@@ -239,7 +219,7 @@ public final class ClientAuthentication {
             return;
         }
         User known = auth.user(user);
-        passwordHasher.verify(user, address, password, known == null ? "" : known.passwordHash(), isKnown, check -> {
+        passwordHasher.verify(user, address, password, known == null ? "" : known.passwordHash(), check -> {
             Caller caller =
                     known != null && check == PasswordCheck.CORRECT ? Caller.loggedIn(known, 0) : Caller.ANONYMOUS;
             audited.accept(new CheckedPassword(check, caller));

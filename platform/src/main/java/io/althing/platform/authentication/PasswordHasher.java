@@ -2,14 +2,19 @@ package io.althing.platform.authentication;
 
 import at.favre.lib.crypto.bcrypt.BCrypt;
 import at.favre.lib.crypto.bcrypt.LongPasswordStrategies;
+import io.althing.store.data.Digests;
 import io.althing.store.data.Limit;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.SecureRandom;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /// Hashes and verifies passwords with bcrypt, which is slow on purpose. The work runs on one
 /// dedicated thread with a bounded queue, so a flood of logins delays only other logins.
@@ -18,6 +23,8 @@ public final class PasswordHasher implements AutoCloseable {
     /// A login with a longer user name is refused at once unless that user exists. This bounds the
     /// memory of the queue and of [LoginDelays].
     private static final int NAME_LENGTH_MAX = 256;
+
+    private static final int MATCHED_MAX = 10_000;
 
     /// The maximum length of a password in UTF-8. bcrypt would ignore any further bytes.
     @Limit(of = "password", per = Limit.Per.REQUEST, unit = Limit.Unit.BYTES)
@@ -39,6 +46,11 @@ public final class PasswordHasher implements AutoCloseable {
     private final ExecutorService hashExecutor;
 
     private final LoginDelays delays;
+    private final AtomicLong comparisons = new AtomicLong();
+    private final byte[] salt = new byte[32];
+
+    /// Maps a bcrypt hash to the salted digest of its password. Only the hashing thread uses it.
+    private final Map<String, byte[]> matched = new HashMap<>();
 
     /// The hash to compare with if the user does not exist, so that the refusal takes as long as
     /// for a wrong password.
@@ -47,6 +59,7 @@ public final class PasswordHasher implements AutoCloseable {
     /// @param cost bcrypt's cost factor, 4 to 31; each step doubles the work
     public PasswordHasher(int cost, ThreadFactory threads) {
         this.cost = cost;
+        new SecureRandom().nextBytes(salt);
         this.delays = new LoginDelays(System::nanoTime);
         // The salt and the hash are arbitrary. Only the cost matters, because it determines how long a comparison
         // takes.
@@ -79,26 +92,12 @@ public final class PasswordHasher implements AutoCloseable {
     ///     returns
     /// @throws RejectedExecutionException if the queue is full
     public void verify(String user, String address, String password, String hash, Consumer<PasswordCheck> then) {
-        verify(user, address, password, hash, _ -> false, then);
-    }
-
-    /// Checks a password, and skips bcrypt if the password is already known to match. The delay
-    /// after wrong passwords still applies.
-    ///
-    /// @param isKnown receives the hash, and returns whether the password is known to match it
-    void verify(
-            String user,
-            String address,
-            String password,
-            String hash,
-            Predicate<String> isKnown,
-            Consumer<PasswordCheck> then) {
         if (isTooLong(password) || (hash.isEmpty() && user.length() > NAME_LENGTH_MAX)) {
             then.accept(PasswordCheck.WRONG);
             return;
         }
         String name = user.substring(0, Math.min(user.length(), NAME_LENGTH_MAX));
-        execute(address, () -> then.accept(verdict(name, address, password, hash, isKnown)));
+        execute(address, () -> then.accept(verdict(name, address, password, hash)));
     }
 
     private void execute(String address, Runnable task) {
@@ -106,21 +105,42 @@ public final class PasswordHasher implements AutoCloseable {
         hashExecutor.execute(() -> queue.remove().run());
     }
 
-    private PasswordCheck verdict(
-            String user, String address, String password, String hash, Predicate<String> isKnown) {
+    private PasswordCheck verdict(String user, String address, String password, String hash) {
         if (!delays.isAllowed(user, address)) {
             return PasswordCheck.THROTTLED;
         }
-        String compared = hash.isEmpty() ? placeholderHash : hash;
-        boolean isRight = (isKnown.test(hash)
-                        || BCrypt.verifyer().verify(password.toCharArray(), compared.toCharArray()).verified)
-                && !hash.isEmpty();
+        boolean isRight = matches(password, hash.isEmpty() ? placeholderHash : hash) && !hash.isEmpty();
         if (isRight) {
             delays.recordSuccess(user, address);
         } else {
             delays.recordFailure(user, address);
         }
         return isRight ? PasswordCheck.CORRECT : PasswordCheck.WRONG;
+    }
+
+    /// Skips bcrypt for a password that has matched this hash before. Otherwise, clients that retry
+    /// after a timeout would keep the queue so long that no login ever ends in time.
+    private boolean matches(String password, String hash) {
+        MessageDigest sha256 = Digests.sha256();
+        sha256.update(salt);
+        byte[] digest = sha256.digest((hash + password).getBytes(StandardCharsets.UTF_8));
+        if (MessageDigest.isEqual(digest, matched.get(hash))) {
+            return true;
+        }
+        comparisons.incrementAndGet();
+        if (!BCrypt.verifyer().verify(password.toCharArray(), hash.toCharArray()).verified) {
+            return false;
+        }
+        if (matched.size() >= MATCHED_MAX) {
+            matched.clear();
+        }
+        matched.put(hash, digest);
+        return true;
+    }
+
+    /// Returns how many passwords bcrypt has compared.
+    long comparisons() {
+        return comparisons.get();
     }
 
     public static boolean isTooLong(String password) {

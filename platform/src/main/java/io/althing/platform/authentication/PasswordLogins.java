@@ -14,9 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /// A cache of successful password checks, for clients that send their password with every request
 /// or on many connections. bcrypt is slow on purpose, so a correct password is remembered until the
@@ -43,10 +41,6 @@ public final class PasswordLogins {
     /// The running and the successful checks. Failed checks are removed.
     private final Map<Attempt, Login> logins = new ConcurrentHashMap<>();
 
-    /// Maps the digest of a user and a correct password to the bcrypt hash that the password
-    /// matched.
-    private final Map<Bytes, String> hashes = new ConcurrentHashMap<>();
-
     public PasswordLogins(Member member, ClientAuthentication authentication) {
         this.member = member;
         this.authentication = authentication;
@@ -70,10 +64,8 @@ public final class PasswordLogins {
         }
         if (logins.size() > LOGINS_MAX) {
             logins.clear();
-            hashes.clear();
         }
-        Bytes digest = digest(user, password);
-        var attempt = new Attempt(digest, address);
+        var attempt = new Attempt(digest(user, password), address);
         User known = member.store().auth().user(user);
         var login = new Login(
                 known == null ? List.of() : List.of(known.identity(), known.passwordHash()), new CompletableFuture<>());
@@ -84,16 +76,10 @@ public final class PasswordLogins {
         }
         logins.put(attempt, login);
         Background.logFailure(login.result().thenAccept(then));
-        var compared = new AtomicReference<>("");
-        Predicate<String> isKnown = hash -> {
-            compared.set(hash);
-            return hash.equals(hashes.get(digest));
-        };
-        authentication.checkPassword(user, address, password, isKnown, outcome -> {
-            if (outcome instanceof Outcome.Answered<CheckedPassword>(var checked)
-                    && checked.check() == PasswordCheck.CORRECT) {
-                hashes.put(digest, compared.get());
-            } else {
+        authentication.checkPassword(user, address, password, outcome -> {
+            boolean isCorrect = outcome instanceof Outcome.Answered<CheckedPassword>(var checked)
+                    && checked.check() == PasswordCheck.CORRECT;
+            if (!isCorrect) {
                 logins.remove(attempt, login);
             }
             login.result().complete(outcome);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.althing.platform.authentication.PasswordHasher.PasswordCheck;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.Test;
 
@@ -23,6 +24,28 @@ class PasswordHasherTest {
             hasher.verify("root", "10.0.0.1", huge, "", checks::add);
         }
         assertThat(checks).hasSize(323).containsOnly(PasswordCheck.WRONG);
+    }
+
+    @Test
+    void aRetriedLoginNeedsNoSecondComparison() throws InterruptedException {
+        var hashes = new LinkedBlockingQueue<String>();
+        var checks = new LinkedBlockingQueue<PasswordCheck>();
+        try (var hasher = new PasswordHasher(4, Thread::new)) {
+            hasher.hash("secret", hashes::add);
+            String hash = hashes.take();
+            for (int i = 0; i < 20; i++) {
+                hasher.verify("ann", "10.0.0." + i, "secret", hash, checks::add);
+                assertThat(checks.take()).isEqualTo(PasswordCheck.CORRECT);
+            }
+            assertThat(hasher.comparisons()).isOne();
+
+            hasher.hash("changed", hashes::add);
+            hasher.verify("ann", "10.0.0.1", "secret", hashes.take(), checks::add);
+            hasher.verify("ann", "10.0.0.1", "guess", hash, checks::add);
+            hasher.verify("ann", "10.0.0.1", "guess", hash, checks::add);
+            assertThat(List.of(checks.take(), checks.take(), checks.take())).containsOnly(PasswordCheck.WRONG);
+            assertThat(hasher.comparisons()).isEqualTo(4);
+        }
     }
 
     @Test

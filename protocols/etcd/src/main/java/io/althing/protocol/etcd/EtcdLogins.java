@@ -118,7 +118,7 @@ final class EtcdLogins {
                 case THROTTLED -> call.onError(RequestErrors.of(Outcome.Reason.OVERLOADED));
             }
         };
-        submit(() -> authentication.checkPassword(auth, name, address, password, _ -> false, respond));
+        submit(() -> authentication.checkPassword(auth, name, address, password, respond));
     }
 
     private AuthenticateResponse token(String token) {
