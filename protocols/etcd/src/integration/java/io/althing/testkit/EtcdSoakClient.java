@@ -20,6 +20,8 @@ public final class EtcdSoakClient implements SoakClient {
     public void run(SoakSession session) throws Exception {
         try (Client client = Client.builder()
                 .endpoints(session.urls().toArray(String[]::new))
+                .user(bytes(SoakSession.USER))
+                .password(bytes(session.token()))
                 .build()) {
             var keys = client.getKVClient();
             var events = new LinkedBlockingQueue<WatchEvent>();

@@ -56,7 +56,7 @@ public record ChaosOptions(
                                                             restarts, one after the other
               --upgrade-from FOLDER  members run the program built there (that of another checkout)
                                      until a rolling restart brings this one
-              --soak                 look for leaks: run clients of all protocols (default 60 minutes), and fail if
+              --soak                 look for leaks: run clients of all protocols (default two hours), and fail if
                                      memory, threads, files, disk or latency grow; draws them in soak.svg
 
             loads:

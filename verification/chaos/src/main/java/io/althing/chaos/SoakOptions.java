@@ -19,7 +19,7 @@ record SoakOptions(Duration duration, Path chart) {
         List<String> rest = new ArrayList<>(arguments);
         rest.remove(FLAG);
         var flags = new ToolFlags(rest, "--minutes --report");
-        double minutes = flags.number("--minutes", 1, ChaosOptions.MINUTES_MAX, 60);
+        double minutes = flags.number("--minutes", 1, ChaosOptions.MINUTES_MAX, 120);
         String chart = flags.text("--report").orElse("soak.svg");
         return new SoakOptions(Duration.ofSeconds(Math.round(minutes * 60)), ChaosOptions.report(chart));
     }

@@ -45,7 +45,7 @@ class ChaosOptionsTest {
 
     @Test
     void aSoakTestHasOptionsOfItsOwn() {
-        assertThat(SoakOptions.parse(List.of("--soak")).duration()).hasHours(1);
+        assertThat(SoakOptions.parse(List.of("--soak")).duration()).hasHours(2);
         assertThat(SoakOptions.parse(List.of("--minutes", "2", "--soak")).duration())
                 .hasMinutes(2);
         assertThatThrownBy(() -> SoakOptions.parse(List.of("--soak", "--members", "5")))

@@ -30,8 +30,9 @@ public final class HistoryRetention {
 
     private static final Duration SAVE_INTERVAL = Duration.ofMinutes(10);
 
-    /// A system property that shortens the retention of all modules, for tests of long use.
-    private static final String SECONDS_PROPERTY = "althing.history.seconds";
+    /// A system property for tests of long use. It shortens the retention of all modules, and allows
+    /// an equally short retention of the audit log.
+    public static final String SECONDS_PROPERTY = "althing.history.seconds";
 
     private final Member member;
     private final SerialScheduler scheduler;

@@ -6,6 +6,7 @@ import io.althing.node.MemberOptions;
 import io.althing.node.StorageQuota;
 import io.althing.node.environment.Peer;
 import io.althing.node.maintenance.CompactionPolicy;
+import io.althing.node.maintenance.HistoryRetention;
 import io.althing.platform.settings.GoDuration;
 import io.althing.platform.settings.ListenUrl;
 import io.althing.store.cluster.FeatureLevel;
@@ -239,8 +240,9 @@ public final class ServerConfigParser {
         Map<String, Long> features = FeatureQuotas.parse(list(Setting.FEATURE_QUOTA_BYTES), configErrors);
         DiskBudget budget = DiskBudget.of(new LocalDisk(), directory);
         // The minimum keeps `6m`, meant as six months, from deleting the log.
+        Duration auditMin = Duration.ofSeconds(Long.getLong(HistoryRetention.SECONDS_PROPERTY, 86_400));
         long auditMillis = BackupOptions.duration(
-                        settings, Setting.AUDIT_RETENTION, Duration.ofDays(1), Duration.ofDays(36_500), configErrors)
+                        settings, Setting.AUDIT_RETENTION, auditMin, Duration.ofDays(36_500), configErrors)
                 .toMillis();
         return bytes == 0
                 ? new StorageQuota(budget.keysQuotaBytes(), features, budget.featuresQuotaBytes(), auditMillis)

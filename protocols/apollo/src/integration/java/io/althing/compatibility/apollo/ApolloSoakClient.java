@@ -2,17 +2,18 @@ package io.althing.compatibility.apollo;
 
 import static io.althing.testkit.soak.SoakSession.await;
 
+import io.althing.api.v1.ConfigFile;
+import io.althing.api.v1.ConfigNamespace;
+import io.althing.api.v1.ConfigsGrpc;
+import io.althing.api.v1.PublishConfigRequest;
+import io.althing.api.v1.PublishedConfig;
 import io.althing.client.Althing;
-import io.althing.client.config.ConfigAdmin;
-import io.althing.client.config.ConfigAdmin.Publication;
-import io.althing.client.config.ConfigFile;
 import io.althing.client.config.ConfigName;
 import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.soak.SoakClient;
 import io.althing.testkit.soak.SoakSession;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Collectors;
 
@@ -27,7 +28,7 @@ public final class ApolloSoakClient implements SoakClient {
         session.keepFewReleases(ConfigName.of("orders", "application"));
         try (Althing althing = session.connect()) {
             release(althing, session.name());
-            Process program = ChildProgram.java(ListeningProgram.class, meta, "")
+            Process program = ChildProgram.java(ListeningProgram.class, meta, session.token())
                     .jvmOptions("-Xmx64m", "-XX:+UseSerialGC")
                     .shortLived()
                     .in(Path.of(System.getProperty("java.io.tmpdir")))
@@ -48,10 +49,15 @@ public final class ApolloSoakClient implements SoakClient {
         }
     }
 
+    /// Sends no request number, as Apollo's own API does. The cluster keeps such numbers for a day.
     private static void release(Althing althing, String value) {
-        var file = new ConfigFile(ConfigFile.Format.PROPERTIES, "timeout=" + value);
-        althing.configAdmin()
-                .publish(List.of(new Publication(ConfigName.of("orders", "application"), file, ConfigAdmin.ANY)), "")
+        var config = PublishedConfig.newBuilder()
+                .setNamespace(
+                        ConfigNamespace.newBuilder().setApplication("orders").setName("application"))
+                .setFile(ConfigFile.newBuilder().setText("timeout=" + value));
+        althing.call(
+                        ConfigsGrpc.getPublishMethod(),
+                        PublishConfigRequest.newBuilder().addConfigs(config).build())
                 .await();
     }
 }

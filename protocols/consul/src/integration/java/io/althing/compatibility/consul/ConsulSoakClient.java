@@ -12,15 +12,17 @@ import com.ecwid.consul.v1.session.model.Session;
 import io.althing.testkit.soak.SoakClient;
 import io.althing.testkit.soak.SoakSession;
 import java.net.URI;
+import java.util.List;
 import org.apache.http.impl.client.HttpClients;
+import org.apache.http.message.BasicHeader;
 
 /// Locks keys and registers services with consul-api. Each round leaves a session to expire.
 public final class ConsulSoakClient implements SoakClient {
     @Override
     public void run(SoakSession session) throws Exception {
-        URI agent =
-                URI.create("http://" + session.addresses("consul-listen-urls").getFirst());
-        try (var http = HttpClients.createDefault()) {
+        URI agent = URI.create("http://" + session.address("consul-listen-urls"));
+        var token = new BasicHeader("X-Consul-Token", session.token());
+        try (var http = HttpClients.custom().setDefaultHeaders(List.of(token)).build()) {
             var client = new ConsulClient(new ConsulRawClient(agent.getHost(), agent.getPort(), http));
             session.rounds(name -> {
                 var owner = new NewSession();

@@ -7,6 +7,7 @@ import io.althing.client.discovery.InstanceOptions;
 import io.althing.testkit.soak.SoakClient;
 import io.althing.testkit.soak.SoakSession;
 import java.util.Hashtable;
+import java.util.List;
 import java.util.Map;
 import javax.naming.Context;
 import javax.naming.directory.InitialDirContext;
@@ -22,14 +23,14 @@ public final class DnsSoakClient implements SoakClient {
                     .started()
                     .await();
             // A member answers from its own state, so it must have applied the registration.
-            try (Althing atMember = Althing.connect(session.urls().getFirst())) {
+            try (Althing atMember = session.connect(List.of("http://" + session.address("listen-client-urls")))) {
                 atMember.kv().get("any").await();
             }
             var resolver = new InitialDirContext(new Hashtable<>(Map.of(
                     Context.INITIAL_CONTEXT_FACTORY,
                     "com.sun.jndi.dns.DnsContextFactory",
                     Context.PROVIDER_URL,
-                    "dns://" + session.addresses("dns-listen-udp").getFirst())));
+                    "dns://" + session.address("dns-listen-udp"))));
             String host = session.name() + ".service.consul";
             session.rounds(_ -> check(
                     resolver.getAttributes(host, new String[] {"A"}).get("A").get(), "10.0.0.1"));

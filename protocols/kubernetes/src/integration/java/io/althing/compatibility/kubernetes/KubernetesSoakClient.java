@@ -18,8 +18,8 @@ public final class KubernetesSoakClient implements SoakClient {
     @Override
     public void run(SoakSession session) throws Exception {
         var config = new ConfigBuilder(Config.empty())
-                .withMasterUrl(
-                        "https://" + session.addresses("kubernetes-listen-urls").getFirst())
+                .withMasterUrl("https://" + session.address("kubernetes-listen-urls"))
+                .withOauthToken(session.token())
                 .withTrustCerts(true)
                 .withNamespace("default")
                 .build();

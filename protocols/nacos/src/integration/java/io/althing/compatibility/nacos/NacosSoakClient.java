@@ -25,10 +25,13 @@ public final class NacosSoakClient implements SoakClient {
 
         @Override
         void run(String addresses, Runnable event) throws Exception {
-            ConfigService configs = NacosFactory.createConfigService(settings(addresses));
-            NamingService naming = NacosFactory.createNamingService(settings(addresses));
+            var session = new SoakSession("nacos");
+            var settings = settings(addresses);
+            settings.setProperty("username", SoakSession.USER);
+            settings.setProperty("password", session.token());
+            ConfigService configs = NacosFactory.createConfigService(settings);
+            NamingService naming = NacosFactory.createNamingService(settings);
             try {
-                var session = new SoakSession("nacos");
                 var sizes = new LinkedBlockingQueue<Integer>();
                 // This instance and the subscription end with the connection.
                 naming.subscribe(

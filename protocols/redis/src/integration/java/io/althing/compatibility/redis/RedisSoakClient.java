@@ -12,8 +12,8 @@ import java.util.Map;
 public final class RedisSoakClient implements SoakClient {
     @Override
     public void run(SoakSession session) throws Exception {
-        try (var client = RedisClient.create(
-                        "redis://" + session.addresses("redis-listen-urls").getFirst());
+        try (var client = RedisClient.create("redis://%s:%s@%s"
+                        .formatted(SoakSession.USER, session.token(), session.address("redis-listen-urls")));
                 var connection = client.connect()) {
             var redis = connection.sync();
             session.rounds(round -> {

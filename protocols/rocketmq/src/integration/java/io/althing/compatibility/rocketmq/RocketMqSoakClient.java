@@ -7,7 +7,11 @@ import io.althing.client.messaging.TopicSettings;
 import io.althing.testkit.soak.SoakClient;
 import io.althing.testkit.soak.SoakSession;
 import java.time.Duration;
+import org.apache.rocketmq.acl.common.AclClientRPCHook;
+import org.apache.rocketmq.acl.common.SessionCredentials;
 import org.apache.rocketmq.client.apis.ClientConfiguration;
+import org.apache.rocketmq.client.apis.StaticSessionCredentialsProvider;
+import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 
@@ -21,19 +25,22 @@ public final class RocketMqSoakClient implements SoakClient {
         var provider = RocketMqCluster.PROVIDER;
         var configuration = ClientConfiguration.newBuilder()
                 .setEndpoints(String.join(";", session.addresses("rocketmq-listen-urls")))
+                .setCredentialProvider(new StaticSessionCredentialsProvider(SoakSession.USER, session.token()))
                 .setRequestTimeout(SoakSession.TIMEOUT)
                 .build();
+        var signer = new AclClientRPCHook(new SessionCredentials(SoakSession.USER, session.token()));
         try (Althing althing = session.connect()) {
             althing.messagingAdmin()
                     .save(TopicSettings.of(TOPIC).retention(Duration.ofMinutes(1)))
                     .await();
-            try (var classic = new ClassicClients(String.join(";", session.addresses("rocketmq-classic-listen-urls")));
+            try (var classic = new ClassicClients(session.address("rocketmq-classic-listen-urls"));
                     var producer = provider.newProducerBuilder()
                             .setClientConfiguration(configuration)
                             .setTopics(TOPIC)
                             .build()) {
-                var classicProducer = classic.start(new DefaultMQProducer("senders"));
-                var consumer = classic.consumer(session.name());
+                var classicProducer = classic.start(new DefaultMQProducer("senders", signer));
+                var consumer = classic.configure(new DefaultMQPushConsumer(signer), DefaultMQPushConsumer::shutdown);
+                consumer.setConsumerGroup(session.name());
                 consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
                 consumer.subscribe(TOPIC, "*");
                 var received = ClassicClients.listen(consumer);

@@ -16,7 +16,9 @@ public final class TerraformSoakClient implements SoakClient {
     variable "run" {}
     resource "terraform_data" "job" { input = var.run }
     """);
-        tofu.useBackend(session.urls().getFirst(), session.name()).init();
+        tofu.withVariable("TF_HTTP_USERNAME", SoakSession.USER).withVariable("TF_HTTP_PASSWORD", session.token());
+        tofu.useBackend("http://" + session.address("listen-client-urls"), session.name())
+                .init();
         session.rounds(
                 3,
                 Duration.ofMinutes(1),

@@ -17,8 +17,11 @@ import org.apache.zookeeper.Watcher;
 public final class ZooKeeperSoakClient implements SoakClient {
     @Override
     public void run(SoakSession session) throws Exception {
-        try (var curator = CuratorFrameworkFactory.newClient(
-                String.join(",", session.addresses("zookeeper-listen-urls")), new ExponentialBackoffRetry(1_000, 3))) {
+        try (var curator = CuratorFrameworkFactory.builder()
+                .connectString(String.join(",", session.addresses("zookeeper-listen-urls")))
+                .retryPolicy(new ExponentialBackoffRetry(1_000, 3))
+                .authorization("digest", (SoakSession.USER + ":" + session.token()).getBytes(UTF_8))
+                .build()) {
             curator.start();
             curator.create().withMode(CreateMode.EPHEMERAL).forPath("/" + session.name());
             session.rounds(name -> {

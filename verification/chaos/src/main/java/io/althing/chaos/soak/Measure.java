@@ -17,6 +17,7 @@ enum Measure {
 
     STORE_FILES("RocksDB's files and buffers", "MiB", 8, 0),
     STORE_DATA("data with its history", "KiB", 64, 0.05),
+    BACKUP("backup", "MiB", 8, 0),
     RATE("rounds of all clients", "1/s", 0, 0.25),
     P99("p99 of a round", "ms", 200, 2);
 

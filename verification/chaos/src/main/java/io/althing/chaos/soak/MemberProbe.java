@@ -10,6 +10,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryMXBean;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -21,8 +22,8 @@ import javax.management.remote.JMXServiceURL;
 /// Samples the resources of one member. Most values come from the member's metrics. For the heap it
 /// requests a full collection through JMX, because garbage would hide a slow leak.
 final class MemberProbe {
-    private static final Pattern FEATURE_BYTES =
-            Pattern.compile("(?m)^althing_feature_(?:stored|old)_bytes\\{.*} (\\d+)$");
+    private static final Pattern FEATURE_BYTES = Pattern.compile(
+            "(?m)^althing_feature_(?:(?:stored|old)_bytes\\{.*|quota_used_bytes\\{feature=\"audit\")} (\\d+)$");
     private static final double KIB = 1 << 10;
     private static final double MIB = 1 << 20;
 
@@ -60,6 +61,7 @@ final class MemberProbe {
         }
     }
 
+    /// Samples all measures. The member must not have restarted since this probe was created.
     void sample(Samples samples, double seconds) {
         String name = "m" + member;
         memory.gc();
@@ -71,13 +73,20 @@ final class MemberProbe {
         samples.add(Measure.RESIDENT, name, seconds, metric(page, "process_resident_memory_bytes") / MIB);
         samples.add(Measure.THREADS, name, seconds, metric(page, "jvm_threads_current"));
         samples.add(Measure.OPEN_FILES, name, seconds, metric(page, "process_open_fds"));
-        samples.add(
-                Measure.DISK, name, seconds, sizeBytes(cluster.directory(member).toFile()) / MIB);
+        sampleData(cluster, member, page, samples, seconds);
+    }
+
+    /// Samples the measures that a restart does not reset.
+    ///
+    /// @param page the member's metrics
+    static void sampleData(TestCluster cluster, int member, String page, Samples samples, double seconds) {
+        String name = "m" + member;
+        samples.add(Measure.DISK, name, seconds, sizeMebibytes(cluster.directory(member)));
         samples.add(Measure.STORE_FILES, name, seconds, metric(page, "etcd_mvcc_db_total_size_in_bytes") / MIB);
         samples.add(Measure.STORE_DATA, name, seconds, dataBytes(page) / KIB);
     }
 
-    /// Returns the current and old versions of all features together.
+    /// Returns the current and old versions of all features, together with the audit log.
     private static double dataBytes(String page) {
         return FEATURE_BYTES
                 .matcher(page)
@@ -93,6 +102,10 @@ final class MemberProbe {
             throw new IllegalStateException("a member has no metric " + name + "; the soak test needs Linux");
         }
         return value;
+    }
+
+    static double sizeMebibytes(Path folder) {
+        return sizeBytes(folder.toFile()) / MIB;
     }
 
     /// Returns the size of a file or folder. Unlike `Files.walk`, this does not fail if the member

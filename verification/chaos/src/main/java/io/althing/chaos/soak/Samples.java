@@ -7,8 +7,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The samples of a soak test, by measure and source. A source is a member, or all clients
-/// together. Not thread-safe.
+/// The samples of a soak test, by measure and source. A source is a member, the cluster, or all
+/// clients together. Not thread-safe.
 final class Samples {
     record Sample(double seconds, double value) {}
 

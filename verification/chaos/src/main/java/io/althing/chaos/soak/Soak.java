@@ -1,18 +1,16 @@
 package io.althing.chaos.soak;
 
 import io.althing.chaos.soak.Samples.Sample;
+import io.althing.client.error.AlthingException;
 import io.althing.testkit.RestartingCluster;
 import io.althing.testkit.TestCluster;
-import io.althing.testkit.peer.MemberClient;
 import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.FileTrees;
 import io.althing.testkit.process.Polling;
 import io.althing.testkit.soak.SoakClient;
 import io.althing.testkit.soak.SoakSession;
-import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.reflect.UndeclaredThrowableException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,12 +25,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// One run of the soak test: three members with short retentions, a client of each protocol, and
-/// mild faults. No fault restarts a member, because a restart would hide a leak.
+/// One run of the soak test: three members with short retentions, authentication and backups, a
+/// client of each protocol, and mild faults. Only the last member restarts. A restart would hide a
+/// leak of memory, threads or files, so these are measured at the other two. All three lead in turn.
 ///
 /// The chart and the samples are written after each sample, so an interrupted run leaves them too.
 public final class Soak implements AutoCloseable {
     private static final int MEMBERS = 3;
+    private static final int RESTARTED = MEMBERS - 1;
+    private static final Duration RESTART_INTERVAL = Duration.ofMinutes(10);
     private static final int SAMPLES = 120;
     private static final Duration INTERVAL_MIN = Duration.ofSeconds(10);
     private static final Duration INTERVAL_MAX = Duration.ofSeconds(30);
@@ -45,11 +46,16 @@ public final class Soak implements AutoCloseable {
 
     private static final Pattern LISTEN_FLAG = Pattern.compile("--([\\w-]+-listen-(?:urls|udp))=\\w+://(.*)");
 
-    /// Everything that expires does so after a minute, and the journal is cut often.
+    /// Everything that expires does so within minutes, and the journal is cut often.
     private static final String[] FLAGS = {
         "--auto-compaction-retention=1m",
         "--transaction-retention=1m",
         "--consumer-group-retention=1m",
+        "--audit-retention=1m",
+        // With a shorter life, the client of Nacos can renew its login too late.
+        "--auth-token-ttl=120",
+        "--backup-full-interval=1m",
+        "--backup-retention=3m",
         "--snapshot-count=2000",
         "--snapshot-catchup-entries=500"
     };
@@ -73,12 +79,14 @@ public final class Soak implements AutoCloseable {
     private final Consumer<String> out;
     private final List<ClientModule> modules;
     private final TestCluster cluster;
+    private final SoakOperator operator;
     private final RoundLog rounds;
     private final Samples samples = new Samples();
 
     /// The processes of the clients, by their log files.
     private final Map<Path, Process> clients = new ConcurrentSkipListMap<>();
 
+    private int restarts;
     private volatile boolean keepsFolder;
     private volatile boolean isClosed;
 
@@ -96,6 +104,7 @@ public final class Soak implements AutoCloseable {
         this.cluster = TestCluster.ofProcesses(folder, MEMBERS, FLAGS)
                 .withJvmOptions(JVM_OPTIONS)
                 .withProtocols("all");
+        this.operator = new SoakOperator(cluster, folder);
         this.rounds = new RoundLog(
                 Files.createFile(folder.resolve("rounds.txt")),
                 modules.stream()
@@ -112,14 +121,19 @@ public final class Soak implements AutoCloseable {
             out.accept("The run takes " + duration.toMinutes() + " min. It updates " + chart + " and " + csv()
                     + " after each sample. The logs are in " + folder + ".");
             measure();
-        } catch (AssertionError | IllegalStateException | UndeclaredThrowableException e) {
+            clients.values().forEach(ChildProgram::kill);
+            cluster.awaitEqualStates();
+            out.accept(operator.restoreBackup());
+        } catch (AssertionError | IOException | RuntimeException e) {
             if (isClosed) {
                 return false;
             }
             problems.add("the run ended early: " + (e.getMessage() == null ? e.getCause() : e.getMessage()));
         }
         rounds.summary().forEach(out);
+        out.accept("restarts: " + restarts);
         problems.addAll(rounds.problems());
+        problems.addAll(operator.loggedDefects());
         List<String> trends = printTrends();
         boolean isJudged = duration.compareTo(JUDGED_MIN) >= 0;
         problems.addAll(isJudged ? trends : List.of());
@@ -141,7 +155,7 @@ public final class Soak implements AutoCloseable {
         RestartingCluster.advertise(cluster, "--apollo-service-addresses", "apollo-listen-urls");
         RestartingCluster.advertise(cluster, "--redis-advertised-addresses", "redis-listen-urls");
         RestartingCluster.advertise(cluster, "--rocketmq-advertised-addresses", "rocketmq-classic-listen-urls");
-        cluster.startAll();
+        String token = operator.startCluster();
         List<String> properties = new ArrayList<>(List.of(
                 "-D" + SoakSession.ROUNDS_PROPERTY + "=" + folder.resolve("rounds.txt"),
                 "-Djava.io.tmpdir=" + Files.createDirectory(folder.resolve("clients"))));
@@ -150,7 +164,10 @@ public final class Soak implements AutoCloseable {
                         properties.add("-D" + SoakSession.ADDRESSES_PROPERTY + flag + "=" + String.join(",", all)));
         for (ClientModule module : modules) {
             Path log = folder.resolve(module.folder().getFileName() + ".log");
-            ChildProgram program = module.program().jvmOptions(properties.toArray(String[]::new));
+            ChildProgram program = module.program()
+                    .jvmOptions(properties.toArray(String[]::new))
+                    .environment(SoakSession.TOKEN_VARIABLE, token)
+                    .environment("ALTHING_TASKS_USER", SoakSession.SDK_USER + ":" + SoakSession.SDK_PASSWORD);
             clients.put(log, program.logTo(log).start().process());
         }
     }
@@ -176,10 +193,12 @@ public final class Soak implements AutoCloseable {
 
     private void measure() throws IOException {
         List<MemberProbe> probes = new ArrayList<>();
-        for (int member = 0; member < MEMBERS; member++) {
+        for (int member = 0; member < RESTARTED; member++) {
             probes.add(new MemberProbe(cluster, member));
         }
         long intervalNanos = Math.clamp(duration.toNanos() / SAMPLES, INTERVAL_MIN.toNanos(), INTERVAL_MAX.toNanos());
+        // Even a short run has both kinds of restart.
+        long restartSeconds = Math.min(RESTART_INTERVAL.toSeconds(), duration.toSeconds() / 3);
         long beganNanos = System.nanoTime();
         double seconds = 0;
         for (int number = 1; seconds < duration.toSeconds(); number++) {
@@ -196,12 +215,31 @@ public final class Soak implements AutoCloseable {
             for (MemberProbe probe : probes) {
                 probe.sample(samples, seconds);
             }
+            String metrics = cluster.metrics(RESTARTED);
+            MemberProbe.sampleData(cluster, RESTARTED, metrics, samples, seconds);
+            // After a failure, these pages show which feature has grown.
+            Files.writeString(folder.resolve("metrics-" + Math.round(seconds) + ".txt"), metrics);
+            samples.add(Measure.BACKUP, "cluster", seconds, MemberProbe.sizeMebibytes(operator.backup()));
             Files.writeString(chart, SoakChart.of(samples, seconds));
             Files.writeString(csv(), samples.csv());
+            if (seconds >= (restarts + 1) * restartSeconds && seconds < duration.toSeconds()) {
+                restart();
+            }
             if (number % SAMPLES_PER_FAULT == 0) {
                 injectFault(number / SAMPLES_PER_FAULT);
             }
         }
+    }
+
+    /// Restarts the last member, in turn after a kill and after a graceful stop.
+    private void restart() {
+        if (restarts++ % 2 == 0) {
+            cluster.kill(RESTARTED);
+        } else {
+            cluster.stop(RESTARTED);
+        }
+        cluster.restart(RESTARTED);
+        cluster.awaitServing(RESTARTED);
     }
 
     private Path csv() {
@@ -232,10 +270,9 @@ public final class Soak implements AutoCloseable {
             cluster.resume(paused);
             return;
         }
-        try (var from = new MemberClient(cluster.clientPort(leader));
-                var to = new MemberClient(cluster.clientPort((leader + 1) % MEMBERS))) {
-            to.raftView().ifPresent(view -> from.transferLeadership(view.memberId()));
-        } catch (StatusRuntimeException e) {
+        try {
+            operator.moveLeader(leader, (leader + 1) % MEMBERS);
+        } catch (AlthingException e) {
             out.accept("A transfer of the leadership failed, and the run continues: " + e.getMessage());
         }
     }

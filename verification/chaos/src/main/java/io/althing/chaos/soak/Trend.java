@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /// Decides whether a series of samples gets steadily worse.
 ///
-/// 1. The first third of the run is ignored, because caches fill and retentions begin to act then.
+/// 1. The first half of the run is ignored, because caches fill and retentions begin to act then.
 /// 2. The rest is divided into four windows. The *level* of a window is the value that its best
 ///    quarter of samples reaches. So spikes, the teeth of a saw, and the terms in which a member
 ///    leads do not count.
@@ -17,7 +17,7 @@ import java.util.Optional;
 /// @param levels the level of each window
 /// @param growth by how much the series has become worse, without the step that is subtracted
 record Trend(List<Double> levels, double growth, double tolerance) {
-    static final double WARM_UP_SHARE = 1 / 3.0;
+    static final double WARM_UP_SHARE = 0.5;
 
     private static final int WINDOWS = 4;
     private static final int WINDOW_SAMPLES_MIN = 3;

@@ -8,13 +8,13 @@ import java.util.function.IntToDoubleFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/// The series have 120 samples, like those of an hour. The warm-up ends at sample 40.
+/// The samples of a series are numbered from -40 to 119, so the warm-up ends at sample 40.
 class TrendTest {
     private final Random random = new Random(1);
 
     private static boolean hasTrend(Measure measure, IntToDoubleFunction series) {
         List<Double> samples =
-                IntStream.range(0, 120).mapToDouble(series).boxed().toList();
+                IntStream.range(-40, 120).mapToDouble(series).boxed().toList();
         return Trend.of(measure, samples).orElseThrow().exceedsTolerance();
     }
 

@@ -1,6 +1,7 @@
 package io.althing.testkit.soak;
 
 import io.althing.client.Althing;
+import io.althing.client.AlthingOptions;
 import io.althing.client.config.ConfigAdmin;
 import io.althing.client.config.ConfigName;
 import io.althing.client.config.ConfigSettings;
@@ -15,8 +16,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
@@ -34,11 +37,26 @@ public final class SoakSession {
     /// a property's name is a flag of the server, such as `redis-listen-urls`.
     public static final String ADDRESSES_PROPERTY = "althing.soak.addresses.";
 
+    /// The user as which the clients of other systems log in. It has the role `root`. Apollo demands
+    /// that a user has the name of its application.
+    public static final String USER = "orders";
+
+    /// The user of [#connect], who may use all keys but is no administrator.
+    public static final String SDK_USER = "shop";
+
+    public static final String SDK_PASSWORD = "only for the soak test";
+
+    /// The environment variable with the value of [#token].
+    public static final String TOKEN_VARIABLE = "SOAK_TOKEN";
+
     /// The longest time that a round should wait for one response or event.
     public static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private static final int ROUNDS = 30;
     private static final int REASON_LENGTH_MAX = 300;
+
+    /// Settings are saved only once, because the cluster remembers each such request for a day.
+    private static final Set<ConfigName> SHORTENED = ConcurrentHashMap.newKeySet();
 
     public interface Round {
         /// Sends the requests of one round, and throws if one fails or has a wrong result.
@@ -60,11 +78,15 @@ public final class SoakSession {
     /// Shortens the history of a configuration. The default of 1,000 releases would take most of a
     /// run to fill, and would look like a leak.
     public void keepFewReleases(ConfigName configuration) {
+        if (SHORTENED.contains(configuration)) {
+            return;
+        }
         try (Althing althing = connect()) {
             var settings = new ConfigSettings("", false, null, 0, 20, "");
             althing.configAdmin()
                     .saveSettings(configuration, settings, ConfigAdmin.ANY, "")
                     .await();
+            SHORTENED.add(configuration);
         }
     }
 
@@ -84,13 +106,24 @@ public final class SoakSession {
     ///
     /// @param flag a flag of the server for a listen address, such as `redis-listen-urls`
     public List<String> addresses(String flag) {
+        List<String> addresses = new ArrayList<>(addressesInOrder(flag));
+        Collections.rotate(addresses, name.hashCode());
+        return addresses;
+    }
+
+    /// Returns one member's `host:port`, for a client that cannot fail over. It is never that of the
+    /// last member, which the test restarts.
+    public String address(String flag) {
+        List<String> addresses = addressesInOrder(flag);
+        return addresses.get(Math.floorMod(name.hashCode(), addresses.size() - 1));
+    }
+
+    private static List<String> addressesInOrder(String flag) {
         String property = System.getProperty(ADDRESSES_PROPERTY + flag);
         if (property == null) {
             throw new IllegalArgumentException("the members of the soak test have no flag --" + flag);
         }
-        List<String> addresses = new ArrayList<>(List.of(property.split(",")));
-        Collections.rotate(addresses, name.hashCode());
-        return addresses;
+        return List.of(property.split(","));
     }
 
     /// Returns the URL of each member for the native API and etcd's API.
@@ -102,7 +135,17 @@ public final class SoakSession {
 
     /// Connects the SDK to all members. The caller must close it.
     public Althing connect() {
-        return Althing.connect(urls().toArray(String[]::new));
+        return connect(urls());
+    }
+
+    /// Connects the SDK to some members. The caller must close it.
+    public Althing connect(List<String> urls) {
+        return Althing.connect(urls, AlthingOptions.defaults().login(SDK_USER, SDK_PASSWORD));
+    }
+
+    /// Returns the token of [#USER], which all protocols accept in place of a password.
+    public String token() {
+        return Objects.requireNonNull(System.getenv(TOKEN_VARIABLE), TOKEN_VARIABLE);
     }
 
     /// Sends a round every two seconds, for a minute.
