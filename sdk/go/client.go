@@ -20,6 +20,9 @@ import (
 	"google.golang.org/grpc"
 )
 
+// Version is the version of this module. It is that of the Althing release with which the module was tested.
+const Version = "1.0.0"
+
 // Options configure a [Client]. Only Endpoints is required.
 type Options struct {
 	// Endpoints are the URLs of the members, as http://HOST:PORT or https://HOST:PORT.

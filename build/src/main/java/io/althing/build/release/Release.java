@@ -65,6 +65,10 @@ public final class Release {
         }
         Path work = target.resolve("release-work");
         Path result = target.resolve("release");
+        if (!options.isOnlyImage()) {
+            // Without pip, fail now instead of after the build.
+            programs.run("python3", "-m", "pip", "--version");
+        }
         programs.run("rm", "-rf", work, result);
         for (Platform platform : platforms(options)) {
             say("Collecting the JDK and the base of the image for " + platform.id());
@@ -128,6 +132,9 @@ public final class Release {
             Files.copy(plain.resolve(name), files.resolve(name));
         }
 
+        say("Building the Python package");
+        packPython();
+
         say("Staging the modules for Maven Central");
         CentralBundle bundle = new CentralBundle(packer, source, work.resolve("central"));
         bundle.stage(options.url());
@@ -142,6 +149,14 @@ public final class Release {
             sign(checksums);
         }
         return files;
+    }
+
+    /// Builds a wheel. It contains the generated classes of the API, so its users need no clone.
+    private void packPython() throws IOException {
+        Path project = source.resolve("sdk/python");
+        Files.copy(source.resolve("LICENSE"), project.resolve("LICENSE"));
+        String time = "SOURCE_DATE_EPOCH=" + packer.time().getEpochSecond();
+        programs.run("env", time, "python3", "-m", "pip", "wheel", "--no-deps", "--wheel-dir=" + files, project);
     }
 
     private void packWithRuntime(Platform platform) throws IOException {

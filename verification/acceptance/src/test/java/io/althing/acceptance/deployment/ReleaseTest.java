@@ -225,6 +225,14 @@ class ReleaseTest {
         }
     }
 
+    @Test
+    void thePythonPackageHasTheClientAndTheGeneratedApi() throws IOException {
+        Path wheel = file("-py3-none-any.whl");
+        assertHas(wheel, "althing/aio.py");
+        assertHas(wheel, "althing/v1/coordination_pb2_grpc.py");
+        assertHas(wheel, "althing/etcd/etcd_pb2.py");
+    }
+
     private static void assertHas(Path jar, String entry) throws IOException {
         try (FileSystem entries = FileSystems.newFileSystem(jar)) {
             assertThat(Files.size(entries.getPath(entry))).isPositive();
