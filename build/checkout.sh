@@ -20,6 +20,8 @@ commands_of_checkout() {
   release [--url URL] [--sign KEY] [--inputs DIR]   build the archives with a Java runtime, the container images and the
                                              bundle for Maven Central from the last commit; it publishes nothing
   release --only image                       build only the container image for this machine
+  evidence [CAMPAIGN ...]                    run the judges and campaigns that have no result for the last commit's code
+  evidence --status [CAMPAIGN ...]           only print the results, and write them into reliability.md
   install                                    install the SDK, the testkit and the Spring Boot starter into the local Maven
                                              repository, for programs that depend on them
   test [Maven arguments]                     the tests that need no other program
@@ -175,6 +177,19 @@ release() {
     umask 022
     export TZ=UTC LC_ALL=C.UTF-8
     exec "$JAVA_HOME/bin/java" -XX:+UseSerialGC "$root/build/src/main/java/io/althing/build/release/Release.java" "$root" "$@"
+}
+
+# The parts run in clones. They also find the programs that .ci/run has installed in this checkout.
+evidence() {
+    find_jdk
+    use_utf8
+    foreign=$root/target/foreign
+    for folder in "$foreign"/*/bin "$foreign/go"; do PATH=$PATH:$folder; done
+    export PYTHONPATH="$foreign/python${PYTHONPATH:+:$PYTHONPATH}"
+    ray_jar=${RAY_JAR:-$foreign/python-ray/ray/jars/ray_dist.jar}
+    [ ! -f "$ray_jar" ] || export RAY_JAR="$ray_jar"
+    exec "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC \
+        "$root/build/src/main/java/io/althing/build/release/EvidenceRun.java" "$root" "$@"
 }
 
 install_artifacts() {
@@ -363,6 +378,7 @@ run_in_checkout() {
         build) build "$@" ;;
         dist) dist "$@" ;;
         release) release "$@" ;;
+        evidence) evidence "$@" ;;
         install) install_artifacts "$@" ;;
         test) run_tests "$@" ;;
         format) format "$@" ;;

@@ -18,7 +18,7 @@ record Programs(Path log) {
 
     /// Runs a program, and returns its output without the white space around it.
     String output(Object... words) throws IOException {
-        Path output = log.resolveSibling("release.output");
+        Path output = log.resolveSibling(ProcessHandle.current().pid() + ".output");
         run(Arrays.asList(words), ProcessBuilder.Redirect.to(output.toFile()));
         String text = Files.readString(output).strip();
         Files.delete(output);

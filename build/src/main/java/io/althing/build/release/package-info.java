@@ -1,5 +1,6 @@
 /// `./althing release`: builds the archives, the container images and the bundle for Maven Central.
-/// It runs from its sources before anything is built, so it uses only the JDK.
+/// `./althing evidence`: runs the campaigns for a release. Both run from their sources before
+/// anything is built, so they use only the JDK.
 @NullMarked
 package io.althing.build.release;
 

@@ -32,7 +32,11 @@ public final class Campaign {
                         "%d:%02d of %d min, %d seeds done%n",
                         elapsed.toMinutes(), elapsed.toSecondsPart(), minutes, seed - first);
             }
-            return seed == first || elapsed.toMinutes() < minutes;
+            boolean isOver = seed > first && elapsed.toMinutes() >= minutes;
+            if (isOver) {
+                System.out.println((seed - first) + " seeds tried");
+            }
+            return !isOver;
         };
         return LongStream.iterate(first, isInTime, seed -> seed + 1)::iterator;
     }

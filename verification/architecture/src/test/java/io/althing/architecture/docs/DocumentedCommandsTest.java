@@ -45,6 +45,18 @@ class DocumentedCommandsTest {
         assertThat(String.join("\n", errors)).isEmpty();
     }
 
+    @Test
+    void theCommandsOfTheCampaignsAreUnderstood() throws IOException {
+        List<String> commands = Files.readAllLines(Page.CHECKOUT.resolve("verification/evidence/parts.txt")).stream()
+                .filter(line -> line.startsWith("part "))
+                .map(line -> line.split(" = ", 2)[1])
+                .toList();
+        assertThat(commands)
+                .isNotEmpty()
+                .allSatisfy(command ->
+                        assertThat(errors("```sh\n" + command + "\n```\n")).isEmpty());
+    }
+
     @TestFactory
     Stream<DynamicTest> commandsWithAPromptPrintWhatThePageShows() throws IOException {
         List<DynamicTest> tests = new ArrayList<>();

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 
 /// The command line `./althing sim`: runs one seed with a trace or many seeds in parallel, shrinks
@@ -25,7 +24,6 @@ public final class SimulationCommand {
     private static final long MUTANT_SEEDS_MAX = 2_000;
     private static final int FAILURES_SHOWN_MAX = 10;
     private static final int FAILURE_CHARS_MAX = 1_500;
-    private static final long REPEATED = 100;
 
     private final PrintStream out;
     private final Function<Path, PatchCompiler> compilers;
@@ -144,9 +142,8 @@ public final class SimulationCommand {
         if (simulationOptions.seeds > 0) {
             printTotals(totals, seconds);
             printSummary(patchCompiler, totals);
-            if (simulationOptions.report instanceof Path file) {
-                int repeated = repeat(patchCompiler.runner(), simulationOptions);
-                rewrite(file, page -> ReliabilityReport.withSeeds(page, simulationOptions.from, totals, repeated));
+            if (simulationOptions.repeated > 0) {
+                repeat(patchCompiler.runner(), simulationOptions);
             }
         }
         boolean isWell = totals.failures().isEmpty();
@@ -158,9 +155,6 @@ public final class SimulationCommand {
                             MUTANT_SEEDS_MAX)
                     .run(simulationOptions.mutants, this::print);
             isWell &= mutantResults.stream().allMatch(each -> each.failure() != null || each.isLeftToItsTest());
-            if (simulationOptions.report instanceof Path file) {
-                rewrite(file, page -> ReliabilityReport.withMutants(page, mutantResults));
-            }
         }
         return isWell ? 0 : FAILED;
     }
@@ -187,6 +181,12 @@ public final class SimulationCommand {
                 totals.simulatedHours(),
                 totals.operations(),
                 totals.checks());
+        out.printf(
+                Locale.ROOT,
+                "%,d events; %,d keys had too many orders to check; %,d updates without fencing tokens were lost%n",
+                totals.events(),
+                totals.undecided(),
+                totals.lostUpdates());
     }
 
     private void printSummary(PatchCompiler patchCompiler, RunStatistics.Totals totals) {
@@ -227,11 +227,10 @@ public final class SimulationCommand {
     }
 
     /// Runs a sample of the seeds both here and in another JVM, and checks that their traces are
-    /// equal. Returns the size of the sample.
-    private int repeat(SimulationRunner simulationRunner, SimulationOptions simulationOptions) throws IOException {
-        List<Long> seeds = LongStream.range(0, Math.min(REPEATED, simulationOptions.seeds))
-                .map(i -> simulationOptions.from
-                        + i * (simulationOptions.seeds / Math.min(REPEATED, simulationOptions.seeds)))
+    /// equal.
+    private void repeat(SimulationRunner simulationRunner, SimulationOptions simulationOptions) throws IOException {
+        List<Long> seeds = LongStream.range(0, simulationOptions.repeated)
+                .map(i -> simulationOptions.from + i * (simulationOptions.seeds / simulationOptions.repeated))
                 .boxed()
                 .toList();
         List<String> here = hashes(simulationRunner, seeds);
@@ -241,7 +240,7 @@ public final class SimulationCommand {
                 throw new IllegalStateException("seed " + seeds.get(i) + " gives another trace in another JVM");
             }
         }
-        return seeds.size();
+        out.println(seeds.size() + " seeds gave the same trace in a second JVM");
     }
 
     private static List<String> hashes(SimulationRunner simulationRunner, List<Long> seeds) {
@@ -251,10 +250,5 @@ public final class SimulationCommand {
                         .traceHash())
                 .map(Long::toHexString)
                 .toList();
-    }
-
-    private void rewrite(Path file, UnaryOperator<String> change) throws IOException {
-        Files.writeString(file, change.apply(Files.exists(file) ? Files.readString(file) : ""));
-        out.println("written: " + file);
     }
 }

@@ -37,15 +37,15 @@ final class SimulationOptions {
     @Nullable
     String mutant;
 
-    @Nullable
-    Path report;
+    /// How many of the seeds run again, here and in a second JVM, to compare their traces.
+    long repeated;
 
     Path sources = Path.of(System.getProperty("althing.sources", "."));
 
     static final String USAGE = """
-            usage: ./althing sim --seeds N [--from S] [--threads T] [--mutants] [--report FILE]
+            usage: ./althing sim --seeds N [--from S] [--threads T] [--mutants] [--repeat N]
                    ./althing sim --seed S | --script FILE  [--trace [--messages]] [--shrink] [--mutant NAME]
-                   ./althing sim --mutants [PART-OF-NAME] [--threads T] [--report FILE]
+                   ./althing sim --mutants [PART-OF-NAME] [--threads T]
                    ./althing sim --hash S,S,...
                    ./althing sim standby --seeds N | --seed S
                    ./althing sim month [--days N] [--bursts-per-day N] [--seed S] [--without-controllers FEATURE]
@@ -58,7 +58,7 @@ final class SimulationOptions {
               --mutants      compile one deliberate bug at a time into the code and count the seeds until one fails
               --mutant NAME  run with this bug
               --hash S,S,... print the hashes of these seeds' traces, to compare machines
-              --report FILE  replace the results of the seeds, or of these mutants, at the end of a Markdown page
+              --repeat N     run N of the seeds again in a second JVM, and fail if a trace differs
             """;
 
     private SimulationOptions() {}
@@ -88,8 +88,8 @@ final class SimulationOptions {
         if (isNothing && simulationOptions.hashed.isEmpty()) {
             throw new IllegalArgumentException("name what to run: --seeds, --seed, --script, --mutants or --hash");
         }
-        if (simulationOptions.report != null && simulationOptions.seeds == 0 && simulationOptions.mutants == null) {
-            throw new IllegalArgumentException("--report needs --seeds or --mutants");
+        if (simulationOptions.repeated > simulationOptions.seeds) {
+            throw new IllegalArgumentException("--repeat needs at least as many --seeds");
         }
         return simulationOptions;
     }
@@ -129,7 +129,7 @@ final class SimulationOptions {
             case "--threads" -> threads = (int) Math.max(1, number(flag, value));
             case "--script" -> script = Path.of(value);
             case "--mutant" -> mutant = value;
-            case "--report" -> report = Path.of(value);
+            case "--repeat" -> repeated = number(flag, value);
             case "--sources" -> sources = Path.of(value);
             default -> throw new IllegalArgumentException("unknown flag: " + flag);
         }

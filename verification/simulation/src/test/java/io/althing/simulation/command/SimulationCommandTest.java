@@ -99,7 +99,7 @@ class SimulationCommandTest {
         assertThat(run("--seeds", "many")).isEqualTo(run("--seeds", "many"));
         assertThat(run("--seeds", "many").text).contains("--seeds must be a number, not many");
         assertThat(run().text).contains("name what to run");
-        assertThat(run("--seed", "1", "--report", "x.md").text).contains("needs --seeds or --mutants");
+        assertThat(run("--seed", "1", "--repeat", "1").text).contains("needs at least as many --seeds");
         assertThat(run("--seed", "1", "--mutant", "none").text).contains("there is no mutant none");
         assertThat(run("--script", directory.resolve("none").toString()).code).isEqualTo(2);
         Path file = directory.resolve("bad.script");

@@ -1,0 +1,133 @@
+package io.althing.build.release;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Runs the command as a process, in a small repository whose parts are commands of the shell.
+class EvidenceRunTest {
+    @TempDir
+    Path root;
+
+    private String shell(String script) throws IOException {
+        return new Programs(root.resolve("target/test.log")).output("sh", "-ec", "cd \"$0\"; " + script, root);
+    }
+
+    private void commit(String change) throws IOException {
+        shell(change + "; git add .; git -c user.name=a -c user.email=a@b -c commit.gpgsign=false commit -qm change");
+    }
+
+    private void createRepository(String parts) throws IOException {
+        Files.createDirectory(root.resolve("target"));
+        shell("git init -q; echo target >.gitignore; mkdir -p docs/understand verification/evidence");
+        Files.writeString(
+                root.resolve(EvidencePlan.FILE), parts + "\ncount seeds = (\\d+) seeds\ncount skipped = skip");
+        Files.writeString(root.resolve(EvidenceResults.PAGE), "Kept.\n" + EvidenceResults.MARKER);
+        commit("touch " + EvidenceResults.FILE);
+    }
+
+    private String command() {
+        return "'%s/bin/java' -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp '%s' %s '%s' "
+                .formatted(
+                        System.getProperty("java.home"),
+                        Path.of("target/classes").toAbsolutePath(),
+                        EvidenceRun.class.getName(),
+                        root);
+    }
+
+    private String evidence(String arguments) throws IOException {
+        return shell("set +e; " + command() + arguments + " 2>&1; echo exit $?");
+    }
+
+    private List<String> attempts() throws IOException {
+        return EvidenceResults.read(root).records().stream()
+                .map(each -> each.part() + " " + each.outcome().label())
+                .toList();
+    }
+
+    @Test
+    void aResultIsCurrentUntilTheCodeOrItsCommandChanges() throws IOException {
+        createRepository("part a/1 = echo 700 seeds\npart a/2 = echo 800 seeds");
+        assertThat(evidence("")).endsWith("exit 0");
+        assertThat(root.resolve(EvidenceResults.PAGE))
+                .content()
+                .contains("Kept.", shell("git rev-parse --short=12 HEAD"), "| a | 2 passed | 1,500 seeds |");
+
+        replace(EvidencePlan.FILE, "800", "900");
+        commit("touch README.md docs/picture.svg");
+        assertThat(evidence("")).contains("1,600 seeds").doesNotContain("Running a/1");
+
+        commit("touch Code.java");
+        assertThat(evidence("--status")).contains("| a | 2 not run |").endsWith("exit 1");
+    }
+
+    private void replace(String file, String old, String text) throws IOException {
+        Files.writeString(
+                root.resolve(file), Files.readString(root.resolve(file)).replace(old, text));
+    }
+
+    @Test
+    void uncommittedChangesAndUnknownPartsAreRefused() throws IOException {
+        createRepository("part a = echo 1 seeds");
+        assertThat(evidence("b")).contains("'b' is no campaign").endsWith("exit 2");
+        shell("touch Code.java");
+        assertThat(evidence("")).contains("Commit these changes", "Code.java").endsWith("exit 2");
+        assertThat(attempts()).isEmpty();
+    }
+
+    @Test
+    void aFailureCountsUntilItIsExplainedAndStaysListed() throws IOException {
+        createRepository("part a = echo 1 seeds; test -f Fix.java");
+        evidence("");
+        assertThat(evidence("")).doesNotContain("Running");
+
+        commit("touch Fix.java");
+        assertThat(evidence("")).contains("| a | 1 failed |").endsWith("exit 1");
+        assertThat(attempts()).containsExactly("a failed", "a passed");
+
+        replace(EvidenceResults.FILE, "not explained", "a race");
+        assertThat(evidence(""))
+                .contains("| a | 1 passed |", "`a`, failed on", "a race")
+                .endsWith("exit 0");
+    }
+
+    @Test
+    void whatWasSkippedOrAbsentHasNotPassed() throws IOException {
+        createRepository("""
+                part a sh no-such-program $NO_SUCH_VARIABLE = echo 1 seeds
+                part b = echo 1 seeds; echo skip
+                part c = echo 0 seeds; echo skip
+                part d = true""");
+
+        assertThat(evidence(""))
+                .contains("it needs no-such-program, $NO_SUCH_VARIABLE")
+                .endsWith("exit 1");
+        assertThat(attempts()).containsExactly("a not run", "b incomplete", "c not run", "d not run");
+    }
+
+    @Test
+    void anInterruptedRunContinuesWithItsUnfinishedPart() throws IOException {
+        createRepository("""
+                part a = echo 1 seeds
+                part b = if mkdir once; then kill $PPID; exec tail -f /dev/null; fi; echo 1 seeds
+                part c = echo 1 seeds""");
+        evidence("");
+
+        assertThat(evidence("")).contains("`b`, unfinished on").endsWith("exit 0");
+        assertThat(attempts()).containsExactly("a passed", "b unfinished", "b passed", "c passed");
+    }
+
+    /// The first part starts the second process, so that the two certainly overlap.
+    @Test
+    void aSecondProcessTakesTheOtherPartsIntoItsOwnClone() throws IOException {
+        createRepository("part a = mkdir used && " + command() + "; echo 1 seeds\npart b = mkdir used && echo 1 seeds");
+
+        assertThat(evidence("")).endsWith("exit 0");
+        assertThat(attempts()).containsExactly("b passed", "a passed");
+    }
+}
