@@ -1,5 +1,6 @@
 package io.althing.platform.encoding;
 
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.ByteReader;
 import io.althing.store.data.UnreadableDataException;
 import java.util.List;
@@ -26,6 +27,10 @@ final class RecordShape implements Shape {
     final Class<?> type;
     final List<Component> components;
 
+    /// The number of fields of the first feature level. Decoding charges each of them, but a later
+    /// field only if it is present: a build without that field must charge the same for these bytes.
+    private final long firstFields;
+
     /// The accessor, generated on first use. The race is harmless: two threads may both generate
     /// one, and an accessor has no state.
     private @Nullable RecordAccess access;
@@ -33,6 +38,9 @@ final class RecordShape implements Shape {
     RecordShape(Class<?> type, List<Component> components) {
         this.type = type;
         this.components = List.copyOf(components);
+        this.firstFields = components.stream()
+                .filter(each -> each.since <= FeatureLevel.FIRST)
+                .count();
     }
 
     RecordAccess access() {
@@ -81,11 +89,14 @@ final class RecordShape implements Shape {
     /// @param isLast whether the record ends at the end of the input, rather than with a zero
     Object readFields(ByteReader in, boolean isLast) {
         var values = new @Nullable Object[components.size()];
-        in.budget().step(values.length);
+        in.budget().step(firstFields);
         long tag = nextTag(in, isLast);
         for (int i = 0; i < values.length; i++) {
             Component component = components.get(i);
             if (tag == i + 1) {
+                if (component.since > FeatureLevel.FIRST) {
+                    in.budget().step(1);
+                }
                 values[i] = component.shape.read(in);
                 tag = nextTag(in, isLast);
             } else if (component.absent != null || component.isNullable) {

@@ -142,6 +142,12 @@ public final class Table<K, V> {
         return new Table<>(number, name, level, keyCodec, valueCodec, indexes, retention);
     }
 
+    /// Returns whether a cluster with this feature level has the table. An operation that visits all
+    /// tables must leave out the others, because an older member is not charged for them.
+    public boolean existsAt(int featureLevel) {
+        return since <= featureLevel;
+    }
+
     /// Returns a copy of this table that declares what removes its rows. Every table needs this
     /// declaration, except for indexes, whose entries are removed with their rows.
     public Table<K, V> retention(Retention declared) {
@@ -313,6 +319,12 @@ public final class Table<K, V> {
     /// Returns the stored form of a value.
     public Bytes encode(V value) {
         return valueCodec.encode(value).bytes();
+    }
+
+    /// Returns the feature level that a member needs to understand a row, or only its key.
+    public int levelOf(K key, @Nullable V value) {
+        int ofKey = Math.max(since, keyCodec.encode(key).level());
+        return value == null ? ofKey : Math.max(ofKey, valueCodec.encode(value).level());
     }
 
     V valueOf(Bytes value, WorkBudget budget) {

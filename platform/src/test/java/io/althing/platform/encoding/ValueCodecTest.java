@@ -97,6 +97,21 @@ class ValueCodecTest {
     }
 
     @Test
+    void aLaterFieldIsChargedOnlyIfItIsPresent() {
+        long ofOlderBuild = stepsToDecode(Item.class, new Item("a", 0));
+
+        assertThat(stepsToDecode(LaterItem.class, new LaterItem("a", 0, 0))).isEqualTo(ofOlderBuild);
+        assertThat(stepsToDecode(LaterItem.class, new LaterItem("a", 0, 7))).isEqualTo(ofOlderBuild + 1);
+    }
+
+    private static <T> long stepsToDecode(Class<T> type, T value) {
+        var codec = new ValueCodec<>(type);
+        WorkBudget budget = WorkBudget.forRead();
+        codec.decode(codec.encode(value).bytes(), budget);
+        return budget.usedSteps();
+    }
+
+    @Test
     void everyTypeComesBackAndHasTheseBytesForEver() {
         var codec = new ValueCodec<>(Everything.class);
         var value = everything(List.of(2L, 1L), List.of("b", "a"), "");

@@ -78,7 +78,9 @@ public final class DatacentersModule extends TypedStateMachine<DatacenterRequest
             return refused(Reason.TOO_LARGE, name);
         }
         // A registry without nodes still has rows that record its latest changes.
-        RegistryModule.COPY.tables().forEach(table -> table.all().delete(copy, Integer.MAX_VALUE));
+        RegistryModule.COPY.tables().stream()
+                .filter(table -> table.existsAt(keys.featureLevel()))
+                .forEach(table -> table.all().delete(copy, Integer.MAX_VALUE));
         DATACENTERS.delete(keys, name);
         return new RegistryResponse.Done(keys.revision());
     }
