@@ -1,5 +1,6 @@
 package io.althing.platform.encoding;
 
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.ByteReader;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.ExpectedSize;
@@ -78,7 +79,13 @@ public final class ValueCodec<T> {
     /// Validates each [Validated] record in the value, and encodes the value as a request. The
     /// first byte of the result is the feature level that the request needs.
     public Bytes encodeRequest(T value) {
+        return encodeRequest(value, FeatureLevel.FIRST);
+    }
+
+    /// Encodes a request that needs at least `level`, because it contains encoded rows of that level.
+    public Bytes encodeRequest(T value, int level) {
         var out = new Encoder(true, expected);
+        out.uses(level);
         out.bytes.writeByte(0);
         byte[] bytes = write(value, out);
         bytes[0] = (byte) out.level;

@@ -50,7 +50,11 @@ final class TeamDataCalls {
     /// Reads one page. This waits for the disk.
     TeamDataPage read(ReadTeamDataRequest request) {
         Team team = Team.checked(request.getName());
-        List<TeamPart> parts = declarations.parts(team);
+        // The client may get each page from another member, so all versions must number the parts alike.
+        int level = member.store().membership().featureLevel();
+        List<TeamPart> parts = declarations.parts(team).stream()
+                .filter(part -> part.existsAt(level))
+                .toList();
         int number = request.getPartNumber();
         if (number < 0 || number >= parts.size()) {
             throw new IllegalArgumentException("part_number must be from 0 to " + (parts.size() - 1));

@@ -35,6 +35,11 @@ public interface TeamPart {
     /// Returns `etcd`, or the names of the state machine and the table, such as `config/releases`.
     String name();
 
+    /// Returns whether a cluster with this feature level has the part.
+    default boolean existsAt(int featureLevel) {
+        return true;
+    }
+
     RowPage read(StoreView store, Team team, Bytes from);
 
     /// Returns the parts of a team in the order of a restore.

@@ -81,6 +81,11 @@ public final class TeamTables {
         }
 
         @Override
+        public boolean existsAt(int featureLevel) {
+            return rule.table().existsAt(featureLevel);
+        }
+
+        @Override
         public RowPage read(StoreView store, Team team, Bytes from) {
             return store.read(machine.number(), keys -> read(keys, team, from));
         }
@@ -122,22 +127,26 @@ public final class TeamTables {
             Team team, String part, boolean isErasure, List<TeamPart.StoredRow> changes) {
         for (TeamRestore.Rule<?, ?> rule : rules) {
             if (part.equals(machine.name() + "/" + rule.table())) {
-                changes.forEach(row -> check(part, rule.table(), row));
+                int level = changes.stream()
+                        .mapToInt(row -> check(part, rule.table(), row))
+                        .reduce(FeatureLevel.FIRST, Math::max);
                 var step = new Step(team.name(), rule.table().toString(), isErasure, changes);
-                return Command.ModuleRequest.ofTeamData(machine.number(), STEPS.encodeRequest(step));
+                return Command.ModuleRequest.ofTeamData(machine.number(), STEPS.encodeRequest(step, level));
             }
         }
         return null;
     }
 
-    private static <K, V> void check(String part, Table<K, V> table, TeamPart.StoredRow row) {
+    /// Returns the feature level that the row needs. An older member would stop at the row.
+    private static <K, V> int check(String part, Table<K, V> table, TeamPart.StoredRow row) {
         try {
             if (!table.has(row.key()) || !table.bytesOf(table.keyOf(row.key())).equals(row.key())) {
                 throw new IllegalStateException("its key is not of this table");
             }
-            if (row.value() instanceof Bytes value) {
-                var _ = table.encode(decode(table, row.key(), value).value());
-            }
+            V value = row.value() instanceof Bytes bytes
+                    ? decode(table, row.key(), bytes).value()
+                    : null;
+            return table.levelOf(table.keyOf(row.key()), value);
         } catch (RuntimeException e) {
             throw new IllegalArgumentException(
                     "a row of " + part + " is malformed, or is from a later version: " + e.getMessage(), e);

@@ -213,6 +213,9 @@ final class TeamData {
             do {
                 Teams.DataPage page =
                         althing.teams().readData(team, number, from).await();
+                if (number > 0 && page.parts() != parts) {
+                    throw CommandFailure.failed("the cluster's tables have changed, as in an upgrade: run this again");
+                }
                 for (Teams.DataRow row : page.rows()) {
                     sink.accept(page.part(), row);
                 }
