@@ -18,11 +18,15 @@ import org.jspecify.annotations.Nullable;
 /// The raw values of a member's settings, before they are validated.
 ///
 /// A flag takes precedence over an environment variable, which takes precedence over the default.
-/// As in etcd, a configuration file replaces all flags and `ETCD_` variables. `ALTHING_` variables
-/// add to the file, and must not contradict it.
+/// As in etcd, a configuration file replaces all flags and variables, unless [#STRICT] is set.
 public final class Settings {
     private static final String ALTHING_PREFIX = "ALTHING_";
     private static final String ETCD_PREFIX = "ETCD_";
+
+    /// If this variable is `true`, the `ALTHING_` variables add to a configuration file, and one that
+    /// contradicts the file or is mistyped is refused. That is not the default, because version 1.0
+    /// ignored such variables, and an upgrade must not change the meaning of a member's settings.
+    private static final String STRICT = "ALTHING_STRICT_VARIABLES";
 
     /// Environment variables that start with `ALTHING_` or `ETCD_` but are not settings of a
     /// member.
@@ -31,6 +35,7 @@ public final class Settings {
             "ALTHING_JAVA_HOME",
             "ALTHING_JVM_OPTIONS",
             "ALTHING_PLUGINS",
+            STRICT,
             "ETCD_UNSUPPORTED_ARCH");
 
     /// Matches the variables that Kubernetes sets in every container for each Service, such as
@@ -76,16 +81,17 @@ public final class Settings {
         Settings merged = new Settings(configErrors);
         merged.unknownVariables.addAll(unknownVariables);
         merged.fromFile(file, SettingsFile.read(path(Setting.CONFIG_FILE, file)));
-        variables(environment, ALTHING_PREFIX).forEach((name, value) -> {
-            String flag = withoutExperimentalPrefix(Setting.flagOf(name));
-            if (merged.all.getOrDefault(flag, value).equals(value)) {
-                merged.set(flag, value);
-            } else if (!flag.equals("secret-keys")) {
-                // ALTHING_SECRET_KEYS may be meant for ctl, so the file overrides it with a warning.
-                configErrors.add(ALTHING_PREFIX + name + " and " + flag + " in " + file
-                        + " have different values: remove one of them");
-            }
-        });
+        variables(isStrict(environment) ? environment : Map.of(), ALTHING_PREFIX)
+                .forEach((name, value) -> {
+                    String flag = withoutExperimentalPrefix(Setting.flagOf(name));
+                    if (merged.all.getOrDefault(flag, value).equals(value)) {
+                        merged.set(flag, value);
+                    } else if (!flag.equals("secret-keys")) {
+                        // ALTHING_SECRET_KEYS may be meant for ctl, so the file overrides it with a warning.
+                        configErrors.add(ALTHING_PREFIX + name + " and " + flag + " in " + file
+                                + " have different values: remove one of them");
+                    }
+                });
         all.forEach((flag, value) -> {
             if (!value.equals(merged.all.get(flag)) && !flag.equals(Setting.CONFIG_FILE.flag)) {
                 merged.replacedByFile.add(flag);
@@ -100,7 +106,7 @@ public final class Settings {
         return configErrors;
     }
 
-    /// Returns the names of the flags and `ETCD_` variables that have no effect because of the file.
+    /// Returns the names of the flags and variables that have no effect because of the file.
     public List<String> replacedByFile() {
         return List.copyOf(replacedByFile);
     }
@@ -159,7 +165,7 @@ public final class Settings {
         for (String prefix : List.of(ETCD_PREFIX, ALTHING_PREFIX)) {
             variables(environment, prefix).forEach((name, value) -> {
                 if (!set(Setting.flagOf(name), value) && !SERVICE.matcher(name).matches()) {
-                    unknownVariable(prefix, name);
+                    unknownVariable(prefix, name, isStrict(environment));
                 }
             });
         }
@@ -178,10 +184,14 @@ public final class Settings {
         return found;
     }
 
-    private void unknownVariable(String prefix, String name) {
+    private static boolean isStrict(Map<String, String> environment) {
+        return Boolean.parseBoolean(environment.get(STRICT));
+    }
+
+    private void unknownVariable(String prefix, String name, boolean isStrict) {
         List<String> meant =
                 Spelling.corrections(Setting.flagOf(name), Setting.allFlags().toList());
-        if (prefix.equals(ALTHING_PREFIX) && !meant.isEmpty()) {
+        if (isStrict && prefix.equals(ALTHING_PREFIX) && !meant.isEmpty()) {
             configErrors.add("unknown variable " + prefix + name + "; did you mean " + prefix
                     + meant.getFirst().toUpperCase(Locale.ROOT).replace('-', '_') + "?");
         } else {

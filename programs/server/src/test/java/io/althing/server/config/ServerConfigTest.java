@@ -18,6 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ServerConfigTest {
+    private static final String STRICT = "ALTHING_STRICT_VARIABLES";
+
     private static ServerConfig of(Map<String, String> environment, String... flags) throws UsageException {
         return ServerConfigParser.parse(Settings.read(List.of(flags), environment));
     }
@@ -197,19 +199,32 @@ class ServerConfigTest {
     }
 
     @Test
-    void aVariableOfAlthingTakesEffectBesideAFileOrIsRefused(@TempDir Path directory) throws Exception {
+    void variablesThatTheFirstReleaseIgnoredAreOnlyReported(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(directory.resolve("member.yaml"), "name: f\n");
+        var variables = Map.of("ALTHING_NAME", "m1", "ALTHING_SNAPSHOT_COUNT", "7", "ALTHING_NMAE", "x");
+
+        Settings settings = Settings.read(List.of("--config-file=" + file), variables);
+
+        assertThat(ServerConfigParser.parse(settings).snapshots().flushEntries())
+                .isEqualTo(10_000);
+        assertThat(settings.replacedByFile()).containsExactly("name", "snapshot-count");
+        assertThat(settings.unknownVariables()).containsExactly("ALTHING_NMAE");
+    }
+
+    @Test
+    void aStrictVariableTakesEffectBesideAFileOrIsRefused(@TempDir Path directory) throws Exception {
         String file =
                 Files.writeString(directory.resolve("member.yaml"), "name: f\n").toString();
-        ServerConfig config =
-                of(Map.of("ALTHING_CONFIG_FILE", file, "ALTHING_SNAPSHOT_COUNT", "7", "ALTHING_NAME", "f"));
+        ServerConfig config = of(Map.of(
+                STRICT, "true", "ALTHING_CONFIG_FILE", file, "ALTHING_SNAPSHOT_COUNT", "7", "ALTHING_NAME", "f"));
         assertThat(config.snapshots().flushEntries()).isEqualTo(7);
-        assertThatThrownBy(() -> of(Map.of("ALTHING_CONFIG_FILE", file, "ALTHING_NAME", "g")))
+        assertThatThrownBy(() -> of(Map.of(STRICT, "true", "ALTHING_CONFIG_FILE", file, "ALTHING_NAME", "g")))
                 .hasMessageContaining("ALTHING_NAME and name in " + file + " have different values");
-        assertThatThrownBy(() -> of(Map.of("ALTHING_CONFIG_FILE", file, "ALTHING_BAKCUP_TO", "/a")))
+        assertThatThrownBy(() -> of(Map.of(STRICT, "true", "ALTHING_CONFIG_FILE", file, "ALTHING_BAKCUP_TO", "/a")))
                 .hasMessageContaining("did you mean ALTHING_BACKUP_TO?");
         for (String ofClients :
                 List.of("PASSWORD", "CONTEXT", "TOKEN", "ACCESS_TOKEN", "AGENT_TOKEN", "LOCK", "HOME")) {
-            of(Map.of("ALTHING_" + ofClients, "a"));
+            of(Map.of(STRICT, "true", "ALTHING_" + ofClients, "a"));
         }
     }
 
@@ -222,9 +237,12 @@ class ServerConfigTest {
             FROM_PASSWORD FROM_DATABASE_PASSWORD CONTAINER PROVIDER_LAUNCHER TASKS_USER TASKS_CACERT TASKS_CERT
             TASKS_KEY TASKS_POOL SECRET_KEYS""";
         for (String name : names.split("\\s", -1)) {
-            of(Map.of("ALTHING_CONFIG_FILE", file.toString(), "ALTHING_" + name, "tcp://10.0.0.1:2379"));
+            of(Map.of(
+                    STRICT, "true", "ALTHING_CONFIG_FILE", file.toString(), "ALTHING_" + name, "tcp://10.0.0.1:2379"));
         }
-        assertThat(Settings.read(List.of("--config-file=" + file), Map.of("ALTHING_SECRET_KEYS", "file:copy"))
+        assertThat(Settings.read(
+                                List.of("--config-file=" + file),
+                                Map.of(STRICT, "true", "ALTHING_SECRET_KEYS", "file:copy"))
                         .replacedByFile())
                 .containsExactly("secret-keys");
     }
