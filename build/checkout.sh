@@ -204,6 +204,10 @@ install_artifacts() {
 run_tests() {
     find_jdk
     say "Testing with JDK $(sed -n 's/^JAVA_VERSION="\(.*\)"/\1/p' "$JAVA_HOME/release") in $JAVA_HOME"
+    # The test of an upgrade runs the clients of modules on which it does not depend.
+    case " $* " in
+        *UpgradeAndRollbackTest* | *" --thorough " | *" --thorough"*" verification/integration "*) build_soak_clients || exit 1 ;;
+    esac
     cd "$root" || exit 1
     exec "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC build/src/main/java/io/althing/build/TestCommand.java "$@"
 }

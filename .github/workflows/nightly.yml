@@ -25,12 +25,16 @@ jobs:
           - protocols/apollo protocols/consul protocols/etcd protocols/nacos
           - protocols/redis protocols/seata protocols/zookeeper
           - verification/acceptance
-          - verification/architecture verification/bench verification/chaos verification/fuzz
-          - verification/integration verification/simulation verification/threads
+          - verification/architecture verification/bench verification/chaos
+          - verification/fuzz
+          - verification/integration
+          - verification/simulation verification/threads
     steps:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+          # The tests of an upgrade build the last release from its commit.
+          fetch-depth: 0
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
@@ -68,6 +72,7 @@ jobs:
           path: |
             **/target/surefire-reports/
             target/suite/maven.log
+            verification/integration/target/upgrade/*/*.log
           retention-days: 14
 
   # The image of a release runs in containers, which need root. The job above skips this test.

@@ -30,7 +30,7 @@ import java.util.regex.Pattern;
 /// there. It sends the requests with the wires of the access matrix, and those of etcd and the
 /// native API with the SDK. Thread-safe.
 ///
-/// The cluster needs all protocols and a master key, and its authentication must be off.
+/// The cluster needs all protocols and a master key, and must let anonymous clients write.
 public final class ProtocolWrites implements AutoCloseable {
     private static final String TOPIC = "written";
     private static final String SECRETS = "/api/v1/namespaces/default/secrets";

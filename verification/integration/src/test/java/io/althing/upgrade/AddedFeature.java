@@ -24,7 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// A plug-in that only the newer program of [UpgradeAndRollbackTest] has. A member of the older
+/// A plug-in that only the newer program of [MixedVersionsTest] has. A member of the older
 /// program would stop if the operation of this plug-in reached the log.
 public final class AddedFeature implements Feature {
     /// A request for this page writes the operation. The page has [#ACCEPTED] or the error.

@@ -15,12 +15,11 @@ import java.util.concurrent.locks.LockSupport;
 /// Writes over all protocols at once, each on its own thread and at all members in turn. A write
 /// that fails is not repeated, and may or may not have taken effect.
 final class WriteLoad implements AutoCloseable {
-    private static final Duration PAUSE = Duration.ofMillis(500);
+    private static final Duration PAUSE = Duration.ofSeconds(2);
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
     private final ProtocolWrites writes;
     private final int members;
-    private final String prefix;
     private final Queue<Receipt> acknowledged = new ConcurrentLinkedQueue<>();
     private final List<Writer> writers = new ArrayList<>();
     private volatile boolean isClosed;
@@ -38,7 +37,7 @@ final class WriteLoad implements AutoCloseable {
         private void run() {
             for (int number = 0; !isClosed; number++) {
                 try {
-                    acknowledged.add(writes.write(protocol, number % members, prefix + number));
+                    acknowledged.add(writes.write(protocol, number % members, "write" + number));
                     successesAt.incrementAndGet(number % members);
                 } catch (Exception | AssertionError e) {
                     lastFailure = e.toString();
@@ -49,12 +48,9 @@ final class WriteLoad implements AutoCloseable {
     }
 
     /// Starts the threads.
-    ///
-    /// @param prefix begins the names of all writes
-    WriteLoad(ProtocolWrites writes, int members, String prefix) {
+    WriteLoad(ProtocolWrites writes, int members) {
         this.writes = writes;
         this.members = members;
-        this.prefix = prefix;
         for (Protocol protocol : Protocol.values()) {
             writers.add(new Writer(protocol));
         }

@@ -1,10 +1,12 @@
 package io.althing.fuzz.operations;
 
+import io.althing.platform.encoding.ValueCodec;
 import io.althing.platform.state.Refusal;
 import io.althing.platform.state.Row;
 import io.althing.store.Store;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.User;
+import io.althing.store.cluster.AuditRecord;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.AuthChange;
 import io.althing.store.command.Command;
@@ -58,6 +60,7 @@ final class FuzzRun {
     /// The last request of each kind for each outcome. Variants of them get further than new ones.
     private final Map<Class<?>, Map<String, Record>> corpus = new LinkedHashMap<>();
 
+    private final List<GoldenLog.Entry> sent = new ArrayList<>();
     private final Facts learned = new Facts();
     private final int salt;
     private final boolean isTraced = Boolean.getBoolean("althing.fuzz.trace");
@@ -100,6 +103,13 @@ final class FuzzRun {
         return learned.types();
     }
 
+    /// Returns the log that leads from an empty store to the state of this run.
+    List<GoldenLog.Entry> entries() {
+        return example == null
+                ? sent
+                : Stream.concat(log.before(example).stream(), sent.stream()).toList();
+    }
+
     String lastRequest() {
         return "entry " + store.applied().index() + ", " + shortened(last);
     }
@@ -113,7 +123,7 @@ final class FuzzRun {
         if (example != null) {
             timeMillis = store.applied().timeMillis();
         }
-        apply(new Command.RaiseFeatureLevel(FeatureLevel.NEWEST));
+        apply(new Command.RaiseFeatureLevel(log.featureLevel()));
         clearAlarms();
         users().forEach(this::apply);
         if (random.nextBoolean()) {
@@ -366,14 +376,34 @@ final class FuzzRun {
         } catch (RuntimeException _) {
             return null;
         }
-        if (encoded.length > Generator.REQUEST_BYTES_MAX) {
+        if (encoded.length > Generator.REQUEST_BYTES_MAX
+                || (log.featureLevel() < FeatureLevel.NEWEST && levelOf(command) > log.featureLevel())) {
             return null;
         }
+        sent.add(new GoldenLog.Entry(checked.term(), store.applied().index() + 1, timeMillis, List.of(command)));
         CommandResult result = checked.apply(encoded, timeMillis);
         if (isTraced) {
             System.getLogger("fuzz").log(System.Logger.Level.INFO, lastRequest() + " -> " + shortened(result));
         }
         return result;
+    }
+
+    /// Returns the lowest feature level at which a member proposes a command.
+    private static int levelOf(Command command) {
+        return switch (command) {
+            case Command.ModuleRequest request -> ValueCodec.levelOf(request.request());
+            case Command.RaiseFeatureLevel(int level) -> Byte.toUnsignedInt((byte) level);
+            case Command.Batch(var commands) ->
+                commands.stream().mapToInt(FuzzRun::levelOf).reduce(FeatureLevel.FIRST, Math::max);
+            case Command.Authenticated named ->
+                named.proofs().isEmpty() ? levelOf(named.command()) : FeatureLevel.SECOND;
+            case Command.Audited audited ->
+                audited.retentionMillis() == AuditRecord.RETENTION_MILLIS_DEFAULT
+                        ? levelOf(audited.command())
+                        : FeatureLevel.SECOND;
+            case Command.RecordAudit(var action) when action.isFailedLogin() -> FeatureLevel.SECOND;
+            default -> FeatureLevel.FIRST;
+        };
     }
 
     private <T> T pick(List<T> all) {

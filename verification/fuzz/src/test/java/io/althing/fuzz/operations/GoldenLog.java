@@ -26,12 +26,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.zip.InflaterInputStream;
 
-/// The log of the newest golden data directory. It has each operation in a state in which it succeeds,
+/// The log of a golden data directory. It has each operation in a state in which it succeeds,
 /// which random requests reach too seldom.
 ///
 /// @param states the stores that were built so far, by the number of entries that they have applied
-record GoldenLog(List<Entry> entries, List<Example> examples, TreeMap<Integer, MemoryDirectory> states) {
-    private static final String FILE = "integration/src/test/resources/golden/level-" + FeatureLevel.NEWEST + ".golden";
+record GoldenLog(
+        int featureLevel, List<Entry> entries, List<Example> examples, TreeMap<Integer, MemoryDirectory> states) {
+    private static final String FILE = "integration/src/test/resources/golden/level-%d.golden";
 
     record Entry(long term, long index, long timeMillis, List<Command> commands) {}
 
@@ -39,11 +40,19 @@ record GoldenLog(List<Entry> entries, List<Example> examples, TreeMap<Integer, M
     /// @param position of its command in that entry
     record Example(int entry, int position, Target target, Record request) {}
 
+    /// Reads the log of the newest feature level.
+    ///
     /// @param directory empty
     static GoldenLog read(Path directory, List<Target> targets)
             throws IOException, MemberStartException, JournalException {
-        unpack(directory);
-        var log = new GoldenLog(new ArrayList<>(), new ArrayList<>(), new TreeMap<>(Map.of(0, new MemoryDirectory())));
+        return read(directory, targets, FeatureLevel.NEWEST);
+    }
+
+    static GoldenLog read(Path directory, List<Target> targets, int featureLevel)
+            throws IOException, MemberStartException, JournalException {
+        unpack(directory, featureLevel);
+        var log = new GoldenLog(
+                featureLevel, new ArrayList<>(), new ArrayList<>(), new TreeMap<>(Map.of(0, new MemoryDirectory())));
         var identity = MemberStartup.storedIdentity(directory).orElseThrow().identity();
         try (var journal =
                 Journal.open(new LocalDisk(), directory.resolve("journal"), identity, JournalOptions.DEFAULT)) {
@@ -64,8 +73,9 @@ record GoldenLog(List<Entry> entries, List<Example> examples, TreeMap<Integer, M
     }
 
     /// `PackedDirectory` in `verification/integration` writes this format.
-    private static void unpack(Path directory) throws IOException {
-        Path file = Path.of(Files.exists(Path.of("verification")) ? "verification" : "..", FILE);
+    private static void unpack(Path directory, int featureLevel) throws IOException {
+        Path file =
+                Path.of(Files.exists(Path.of("verification")) ? "verification" : "..", FILE.formatted(featureLevel));
         List<String> parts = List.of(Files.readString(file).replace("\r", "").split("\nfile ", -1));
         for (String part : parts.subList(1, parts.size())) {
             String[] words = part.split("\\s", 3);

@@ -49,6 +49,9 @@ public final class SoakSession {
     /// The environment variable with the value of [#token].
     public static final String TOKEN_VARIABLE = "SOAK_TOKEN";
 
+    /// If this system property is `true`, a session sends rounds until its process ends.
+    public static final String ENDLESS_PROPERTY = "althing.soak.endless";
+
     /// The longest time that a round should wait for one response or event.
     public static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -158,7 +161,7 @@ public final class SoakSession {
     /// @param period the time from the start of a round to the start of the next, unless the round
     ///     takes longer
     public void rounds(int count, Duration period, Round round) {
-        for (int number = 0; number < count; number++) {
+        for (int number = 0; number < count || Boolean.getBoolean(ENDLESS_PROPERTY); number++) {
             long beganNanos = System.nanoTime();
             try {
                 round.send(name + "-" + number);

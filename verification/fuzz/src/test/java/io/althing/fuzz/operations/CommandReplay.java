@@ -1,0 +1,47 @@
+package io.althing.fuzz.operations;
+
+import io.althing.platform.feature.Features;
+import io.althing.store.Store;
+import io.althing.store.command.CommandCodec;
+import io.althing.store.command.CommandResult;
+import io.althing.store.engine.MemoryDirectory;
+import io.althing.store.module.EntryTime;
+import io.althing.store.module.StateMachineModules;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/// Applies encoded commands to a new store. It links with this build and with the last release.
+public final class CommandReplay implements ReleasedApplyTest.Replay {
+    private final StateMachineModules modules = Features.stateMachines();
+    private Store store;
+
+    @Override
+    public void begin() {
+        store = Store.open(new MemoryDirectory().open(), modules);
+    }
+
+    @Override
+    public String apply(long term, long index, long timeMillis, long stepMillis, List<byte[]> commands) {
+        List<CommandResult> results = store.apply(
+                term,
+                index,
+                new EntryTime(timeMillis, stepMillis == 0 ? 0 : timeMillis + 5_000, stepMillis),
+                commands.stream()
+                        .map(ByteBuffer::wrap)
+                        .map(CommandCodec::decode)
+                        .toList(),
+                (_, _) -> {});
+        // A command reads the changes of unpublished entries on another path.
+        if (index % 3 == 0) {
+            store.publish();
+        }
+        List<Object> outcomes = results.stream()
+                .<Object>map(result -> switch (result) {
+                    case CommandResult.Failed failed -> failed.failure();
+                    case CommandResult.ModuleResult module -> module.response().isRefusal() ? "refused" : "done";
+                    default -> "done";
+                })
+                .toList();
+        return "hash %x, charged %d, %s".formatted(store.stateHash(), store.lastHeldBytes(), outcomes);
+    }
+}
