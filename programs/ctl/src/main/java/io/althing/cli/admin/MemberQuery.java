@@ -1,9 +1,9 @@
 package io.althing.cli.admin;
 
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
+import io.althing.cli.command.ArgumentGroup;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommonOptions;
-import io.althing.cli.command.HasArguments;
 import io.althing.cli.terminal.Json;
 import io.althing.client.Althing;
 import io.althing.client.admin.ClusterMember;
@@ -15,8 +15,9 @@ import java.util.function.Function;
 
 /// Sends a request to several members, one after another. The members are those of `--endpoints`
 /// or, with `--cluster`, all members of the cluster.
-public final class MemberQuery implements HasArguments {
-    private boolean isCluster;
+public final class MemberQuery extends ArgumentGroup {
+    private final Argument<Boolean> isCluster =
+            flag("--cluster", "all members of the cluster, instead of those of --endpoints");
 
     /// The result of the request to one member.
     ///
@@ -27,12 +28,6 @@ public final class MemberQuery implements HasArguments {
         Json json(Function<T, Json> fields) {
             return Json.of("endpoint", endpoint).withAll(answer.map(fields).orElse(Json.of("error", failure)));
         }
-    }
-
-    @Override
-    public void declare(Arguments arguments) {
-        arguments.flag(
-                "--cluster", "all members of the cluster, instead of those of --endpoints", value -> isCluster = value);
     }
 
     /// Sends a request to each member, and passes on each result.
@@ -54,7 +49,7 @@ public final class MemberQuery implements HasArguments {
     }
 
     private List<String> endpoints(CommonOptions commonOptions) {
-        if (!isCluster) {
+        if (!isCluster.get()) {
             return commonOptions.addresses();
         }
         return commonOptions.lastKnownMembers().stream()

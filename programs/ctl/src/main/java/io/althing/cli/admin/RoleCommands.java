@@ -1,12 +1,11 @@
 package io.althing.cli.admin;
 
 import io.althing.cli.command.Argument;
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.ArgumentGroup;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommandGroup;
 import io.althing.cli.command.CommonOptions;
-import io.althing.cli.command.HasArguments;
 import io.althing.cli.command.Subcommand;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
@@ -71,30 +70,24 @@ public final class RoleCommands {
 
     /// The options `--prefix` and `--from-key`, which select the key range of a permission as in
     /// etcdctl.
-    static final class KeyRangeOptions implements HasArguments {
-        private boolean isPrefix;
-        private boolean isFromKey;
-
-        @Override
-        public void declare(Arguments arguments) {
-            arguments.flag(
-                    "--prefix", "all keys that begin with KEY; all keys if it is empty", value -> isPrefix = value);
-            arguments.flag("--from-key", "KEY and all keys after it", value -> isFromKey = value);
-        }
+    static final class KeyRangeOptions extends ArgumentGroup {
+        private final Argument<Boolean> isPrefix =
+                flag("--prefix", "all keys that begin with KEY; all keys if it is empty");
+        private final Argument<Boolean> isFromKey = flag("--from-key", "KEY and all keys after it");
 
         Keys of(CommonOptions commonOptions, String key, String end) {
             boolean isRange = !end.isEmpty();
-            if ((isPrefix ? 1 : 0) + (isFromKey ? 1 : 0) + (isRange ? 1 : 0) > 1) {
+            if ((isPrefix.get() ? 1 : 0) + (isFromKey.get() ? 1 : 0) + (isRange ? 1 : 0) > 1) {
                 throw CommandFailure.misused("--prefix, --from-key and ENDKEY exclude each other: use one of them");
             }
-            if (isPrefix) {
+            if (isPrefix.get()) {
                 return Keys.prefix(commonOptions.bytes(key));
             }
-            if (isFromKey && key.isEmpty()) {
+            if (isFromKey.get() && key.isEmpty()) {
                 return Keys.all();
             }
             Bytes from = commonOptions.key(key);
-            return isFromKey
+            return isFromKey.get()
                     ? Keys.from(from)
                     : isRange ? Keys.between(from, commonOptions.bytes(end)) : Keys.one(from);
         }

@@ -1,17 +1,26 @@
 package io.althing.cli.command;
 
 import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The value of an option or a positional parameter of a [CtlCommand].
-public final class Argument<T> {
+/// The value of an option or a positional parameter in an [ArgumentGroup].
+public final class Argument<T> implements HasArguments {
+    private final BiConsumer<Arguments, Consumer<T>> declaration;
     private @Nullable T value;
 
-    Argument(@Nullable T defaultValue) {
-        value = defaultValue;
+    Argument(@Nullable T defaultValue, BiConsumer<Arguments, Consumer<T>> declaration) {
+        this.value = defaultValue;
+        this.declaration = declaration;
     }
 
-    void set(T given) {
+    @Override
+    public void declare(Arguments arguments) {
+        declaration.accept(arguments, this::set);
+    }
+
+    public void set(T given) {
         value = given;
     }
 

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// A value on the command line takes precedence over the environment, which takes precedence over
 /// the saved context. If endpoints are given, the current context is ignored unless it was selected
 /// by name.
-public final class CommonOptions implements HasArguments {
+public final class CommonOptions extends ArgumentGroup {
     private static final String DEFAULT_ENDPOINT = "127.0.0.1:2379";
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -52,15 +52,24 @@ public final class CommonOptions implements HasArguments {
     private @Nullable ClusterContext clusterContext;
     private @Nullable String password;
     private boolean isSavedLoginIgnored;
-    private String contextName = "";
-    private String endpoints = "";
-    private String user = "";
-    private @Nullable Path authorities;
-    private @Nullable Path certificate;
-    private @Nullable Path key;
-    private @Nullable Integer timeoutSeconds;
-    private Format format = Format.HUMAN;
-    private boolean isEscaped;
+    private final Argument<String> contextName =
+            option("--context", "NAME", "a cluster of `ctl context`; by default $ALTHING_CONTEXT or the current one");
+    private final Argument<String> endpoints = option(
+            "--endpoints",
+            "HOST:PORT,...",
+            "addresses of members; by default $ALTHING_ENDPOINTS, the members of `up`, or " + DEFAULT_ENDPOINT);
+    private final Argument<String> user = option(
+            "--user", "NAME", "user to log in with; the password is read from" + " $ALTHING_PASSWORD or the terminal");
+    private final Argument<Path> authorities =
+            option("--cacert", "FILE", "certificate authorities of the members", Path.class);
+    private final Argument<Path> certificate = option("--cert", "FILE", "client certificate", Path.class);
+    private final Argument<Path> key = option("--key", "FILE", "key of the client certificate, in PKCS#8", Path.class);
+    private final Argument<Integer> timeoutSeconds =
+            option("--timeout", "SECONDS", "time limit of a request; 10 by default", Integer.class);
+    private final Argument<Format> format = option(
+            "-o,--output", "human|json|yaml", "json: one object per line; yaml: one document per object", Format.HUMAN);
+    private final Argument<Boolean> isEscaped =
+            flag("--escaped", "interpret \\xNN, \\n, \\r, \\t and \\\\ in keys and values");
 
     public CommonOptions(Terminal terminal) {
         attached = terminal;
@@ -75,39 +84,7 @@ public final class CommonOptions implements HasArguments {
 
     @Override
     public void declare(Arguments arguments) {
-        arguments.option(
-                "--context",
-                "NAME",
-                "a cluster of `ctl context`; by default $ALTHING_CONTEXT or the current one",
-                value -> contextName = value);
-        arguments.option(
-                "--endpoints",
-                "HOST:PORT,...",
-                "addresses of members; by default $ALTHING_ENDPOINTS, the members of `up`, or " + DEFAULT_ENDPOINT,
-                value -> endpoints = value);
-        arguments.option(
-                "--user",
-                "NAME",
-                "user to log in with; the password is read from" + " $ALTHING_PASSWORD or the terminal",
-                value -> user = value);
-        arguments.option(
-                "--cacert", "FILE", "certificate authorities of the members", Path.class, value -> authorities = value);
-        arguments.option("--cert", "FILE", "client certificate", Path.class, value -> certificate = value);
-        arguments.option("--key", "FILE", "key of the client certificate, in PKCS#8", Path.class, value -> key = value);
-        arguments.option(
-                "--timeout",
-                "SECONDS",
-                "time limit of a request; 10 by default",
-                Integer.class,
-                value -> timeoutSeconds = value);
-        arguments.option(
-                "-o,--output",
-                "human|json|yaml",
-                "json: one object per line; yaml: one document per object",
-                Format.class,
-                value -> format = value);
-        arguments.flag(
-                "--escaped", "interpret \\xNN, \\n, \\r, \\t and \\\\ in keys and values", value -> isEscaped = value);
+        super.declare(arguments);
         arguments.help();
     }
 
@@ -117,7 +94,7 @@ public final class CommonOptions implements HasArguments {
 
     /// Returns whether the output format is JSON or YAML, as opposed to text for people.
     public boolean isStructured() {
-        return format != Format.HUMAN;
+        return format.get() != Format.HUMAN;
     }
 
     public void print(String line) {
@@ -130,7 +107,7 @@ public final class CommonOptions implements HasArguments {
 
     /// Formats an object as YAML if that is the output format, and otherwise as JSON.
     public String format(Json object) {
-        return format.write(object);
+        return format.get().write(object);
     }
 
     /// Prints the result of a command: the text for people, or else the object.
@@ -164,7 +141,7 @@ public final class CommonOptions implements HasArguments {
     /// Converts a command-line argument to bytes. With `--escaped`, escape sequences such as `\n`
     /// are interpreted.
     public Bytes bytes(String argument) {
-        return isEscaped ? EscapedText.unescaped(argument) : Bytes.of(argument);
+        return isEscaped.get() ? EscapedText.unescaped(argument) : Bytes.of(argument);
     }
 
     public Bytes key(String argument) {
@@ -226,7 +203,7 @@ public final class CommonOptions implements HasArguments {
     public Althing connect(List<String> addresses, UnaryOperator<AlthingOptions> more) {
         AlthingOptions options =
                 AlthingOptions.defaults().tls(tls()).timeout(timeout()).shortLived();
-        if (timeoutSeconds == null) {
+        if (!timeoutSeconds.isPresent()) {
             options = options.refusedTimeout(REFUSED);
         }
         try {
@@ -253,13 +230,13 @@ public final class CommonOptions implements HasArguments {
     }
 
     public Duration timeout() {
-        if (timeoutSeconds == null) {
+        if (!timeoutSeconds.isPresent()) {
             return TIMEOUT;
         }
-        if (timeoutSeconds < 1) {
+        if (timeoutSeconds.get() < 1) {
             throw CommandFailure.misused("--timeout must be at least 1 second, not " + timeoutSeconds);
         }
-        return Duration.ofSeconds(timeoutSeconds);
+        return Duration.ofSeconds(timeoutSeconds.get());
     }
 
     /// Returns the addresses of the members. If a TLS option is set, addresses without a scheme get
@@ -284,7 +261,7 @@ public final class CommonOptions implements HasArguments {
     private String givenEndpoints() {
         String known = selectedContext().isEmpty() ? terminal().variable("ALTHING_ENDPOINTS") : "";
         String other = known.isEmpty() ? context().endpoints() : known;
-        return endpoints.isEmpty() ? other : endpoints;
+        return endpoints.get().isEmpty() ? other : endpoints.get();
     }
 
     private ClusterContext context() {
@@ -299,12 +276,12 @@ public final class CommonOptions implements HasArguments {
     /// Returns the name of the context that `--context` or `ALTHING_CONTEXT` selects, or an empty
     /// string.
     private String selectedContext() {
-        return contextName.isEmpty() ? terminal().variable("ALTHING_CONTEXT") : contextName;
+        return contextName.get().isEmpty() ? terminal().variable("ALTHING_CONTEXT") : contextName.get();
     }
 
     private ClusterContext readContext() {
         String selected = selectedContext();
-        boolean isElsewhere = !endpoints.isEmpty()
+        boolean isElsewhere = !endpoints.get().isEmpty()
                 || !terminal().variable("ALTHING_ENDPOINTS").isEmpty();
         if (selected.isEmpty() && isElsewhere) {
             // Ignore the current context, so that its password is not sent to another cluster.
@@ -334,15 +311,15 @@ public final class CommonOptions implements HasArguments {
     }
 
     public @Nullable Path authorities() {
-        return path(authorities, context().cacert());
+        return path(authorities.orNull(), context().cacert());
     }
 
     public @Nullable Path certificate() {
-        return path(certificate, context().cert());
+        return path(certificate.orNull(), context().cert());
     }
 
     public @Nullable Path key() {
-        return path(key, context().key());
+        return path(key.orNull(), context().key());
     }
 
     private Tls tls() {
@@ -359,8 +336,8 @@ public final class CommonOptions implements HasArguments {
     /// Returns the user to log in as, possibly in the form `NAME:PASSWORD`. Returns an empty string
     /// for no login.
     public String user() {
-        if (!user.isEmpty() || !bearerToken().isEmpty()) {
-            return user;
+        if (!user.get().isEmpty() || !bearerToken().isEmpty()) {
+            return user.get();
         }
         return savedLogin() instanceof SavedLogin saved
                 ? saved.user()
@@ -370,7 +347,7 @@ public final class CommonOptions implements HasArguments {
     /// Returns the token in `ALTHING_ACCESS_TOKEN`, unless `--user` is given. Returns an empty
     /// string if there is none. `ALTHING_TOKEN` is the fencing token that `ctl lock` sets.
     public String bearerToken() {
-        return user.isEmpty() && !isSavedLoginIgnored ? terminal().variable("ALTHING_ACCESS_TOKEN") : "";
+        return user.get().isEmpty() && !isSavedLoginIgnored ? terminal().variable("ALTHING_ACCESS_TOKEN") : "";
     }
 
     /// Makes this command use only the user of `--user` or of the context.
@@ -380,12 +357,12 @@ public final class CommonOptions implements HasArguments {
 
     /// Makes this command use a session, whatever the options say.
     public void logInAs(SavedLogin login) {
-        user = login.user();
+        user.set(login.user());
         password = login.secret();
     }
 
     private @Nullable SavedLogin savedLogin() {
-        boolean isWanted = user.isEmpty()
+        boolean isWanted = user.get().isEmpty()
                 && !isSavedLoginIgnored
                 && SavedLogin.exists(terminal().environment());
         return isWanted ? SavedLogin.find(terminal().environment(), addresses()) : null;
@@ -428,7 +405,7 @@ public final class CommonOptions implements HasArguments {
             return user().substring(colon + 1);
         }
         String variable = terminal().variable("ALTHING_PASSWORD");
-        String stored = user.isEmpty() ? context().password() : "";
+        String stored = user.get().isEmpty() ? context().password() : "";
         if (!variable.isEmpty() || !stored.isEmpty()) {
             return variable.isEmpty() ? stored : variable;
         }

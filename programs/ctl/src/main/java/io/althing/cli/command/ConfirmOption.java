@@ -3,16 +3,11 @@ package io.althing.cli.command;
 import io.althing.cli.terminal.Terminal;
 
 /// The option `--yes`, with which a script confirms a destructive command in advance.
-public final class ConfirmOption implements HasArguments {
-    private boolean isConfirmed;
-
-    @Override
-    public void declare(Arguments arguments) {
-        arguments.flag("-y,--yes", "do not ask for confirmation", value -> isConfirmed = value);
-    }
+public final class ConfirmOption extends ArgumentGroup {
+    private final Argument<Boolean> isConfirmed = flag("-y,--yes", "do not ask for confirmation");
 
     public boolean isConfirmed() {
-        return isConfirmed;
+        return isConfirmed.get();
     }
 
     /// Asks the user unless `isSure`, and throws a [CommandFailure] without a confirmation.

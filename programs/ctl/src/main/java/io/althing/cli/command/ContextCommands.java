@@ -26,15 +26,20 @@ public final class ContextCommands {
     }
 
     private CommandLine group() {
-        return CommandGroup.of(new ListContexts(), new Use(), new Set(), new Delete());
+        return CommandGroup.of(
+                Subcommand.of("list", ListContexts::new, "Show all contexts; an asterisk marks the current one."),
+                Subcommand.of("use", Use::new, "Make a context the current one."),
+                Subcommand.of("set", Set::new, "Create or change a context. The first one becomes the current one."),
+                Subcommand.of("delete", Delete::new, "Delete a context. The cluster itself does not change."));
     }
 
     /// The base class of the `context` commands. It reads and writes the file of contexts.
-    private abstract class FileCommand implements Callable<Integer>, HasArguments {
+    private abstract class FileCommand extends ArgumentGroup implements Callable<Integer> {
 
         @Override
         public void declare(Arguments arguments) {
             arguments.help();
+            super.declare(arguments);
         }
 
         Path file() {
@@ -70,19 +75,13 @@ public final class ContextCommands {
     }
 
     private final class ListContexts extends FileCommand {
-        private CommonOptions.Format format = CommonOptions.Format.HUMAN;
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("list", "Show all contexts; an asterisk marks the current one.");
-            arguments.option("-o,--output", "human|json|yaml", "", CommonOptions.Format.class, value -> format = value);
-        }
+        private final Argument<CommonOptions.Format> format =
+                option("-o,--output", "human|json|yaml", "", CommonOptions.Format.HUMAN);
 
         @Override
         public Integer call() {
             ContextFile contextFile = read();
-            if (format == CommonOptions.Format.HUMAN) {
+            if (format.get() == CommonOptions.Format.HUMAN) {
                 try (TextTable textTable = new TextTable(terminal.out(), "", "NAME", "ENDPOINTS", "USER", "TLS")) {
                     contextFile
                             .all()
@@ -104,82 +103,62 @@ public final class ContextCommands {
                         out.with(value.getKey(), value.getValue());
                     }
                 }
-                terminal.out().println(format.write(out));
+                terminal.out().println(format.get().write(out));
             });
             return 0;
         }
     }
 
     private final class Use extends FileCommand {
-        private String name = "";
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("use", "Make a context the current one.");
-            arguments.parameter("NAME", value -> name = value);
-        }
+        private final Argument<String> name = parameter("NAME");
 
         @Override
         public Integer call() {
             ContextFile contextFile = read();
-            check(contextFile, name);
-            write(new ContextFile(name, contextFile.all()), "using " + name);
+            check(contextFile, name.get());
+            write(new ContextFile(name.get(), contextFile.all()), "using " + name);
             return 0;
         }
     }
 
     private final class Set extends FileCommand {
-        private String name = "";
-        private @Nullable String endpoints;
-        private @Nullable String user;
-        private @Nullable Path cacert;
-        private @Nullable Path cert;
-        private @Nullable Path key;
-        private boolean isPasswordStored;
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("set", "Create or change a context. The first one becomes the current one.");
-            arguments.parameter("NAME", value -> name = value);
-            arguments.option("--endpoints", "HOST:PORT,...", "addresses of members", value -> endpoints = value);
-            arguments.option("--user", "NAME", "user to log in with", value -> user = value);
-            arguments.option("--cacert", "FILE", "", Path.class, value -> cacert = value);
-            arguments.option("--cert", "FILE", "", Path.class, value -> cert = value);
-            arguments.option("--key", "FILE", "", Path.class, value -> key = value);
-            arguments.flag(
-                    "--store-password-in-plain",
-                    "read the password from the terminal and store it unencrypted in the file",
-                    value -> isPasswordStored = value);
-        }
+        private final Argument<String> name = parameter("NAME");
+        private final Argument<String> endpoints =
+                option("--endpoints", "HOST:PORT,...", "addresses of members", String.class);
+        private final Argument<String> user = option("--user", "NAME", "user to log in with", String.class);
+        private final Argument<Path> cacert = option("--cacert", "FILE", "", Path.class);
+        private final Argument<Path> cert = option("--cert", "FILE", "", Path.class);
+        private final Argument<Path> key = option("--key", "FILE", "", Path.class);
+        private final Argument<Boolean> isPasswordStored = flag(
+                "--store-password-in-plain",
+                "read the password from the terminal and store it unencrypted in the file");
 
         @Override
         public Integer call() {
             ContextFile contextFile = read();
-            ClusterContext before = contextFile.all().getOrDefault(name, ClusterContext.NONE);
-            if (name.isBlank() || (user != null && user.contains(":"))) {
+            ClusterContext before = contextFile.all().getOrDefault(name.get(), ClusterContext.NONE);
+            if (name.get().isBlank() || (user.isPresent() && user.get().contains(":"))) {
                 throw CommandFailure.misused(
                         "a context needs a name, and --user takes no password: --store-password-in-plain reads it");
             }
-            String userName = user == null ? before.user() : user;
+            String userName = !user.isPresent() ? before.user() : user.get();
             // Keep the stored password only if neither --user nor --endpoints is given, because it is valid only
             // for them.
-            boolean isSame = user == null && endpoints == null;
-            String password = isPasswordStored ? readPassword(userName) : isSame ? before.password() : "";
+            boolean isSame = !user.isPresent() && !endpoints.isPresent();
+            String password = isPasswordStored.get() ? readPassword(userName) : isSame ? before.password() : "";
             ClusterContext after = new ClusterContext(
-                    endpoints == null ? before.endpoints() : endpoints,
+                    !endpoints.isPresent() ? before.endpoints() : endpoints.get(),
                     userName,
                     password,
-                    path(cacert, before.cacert()),
-                    path(cert, before.cert()),
-                    path(key, before.key()));
+                    path(cacert.orNull(), before.cacert()),
+                    path(cert.orNull(), before.cert()),
+                    path(key.orNull(), before.key()));
             if (after.endpoints().isEmpty()) {
                 throw CommandFailure.misused("a context needs --endpoints HOST:PORT,...");
             }
             SortedMap<String, ClusterContext> all = new TreeMap<>(contextFile.all());
-            all.put(name, after);
-            String current = contextFile.current().isEmpty() ? name : contextFile.current();
+            all.put(name.get(), after);
+            String current = contextFile.current().isEmpty() ? name.get() : contextFile.current();
             write(new ContextFile(current, all), "kept " + name + " in " + file());
             return 0;
         }
@@ -202,25 +181,17 @@ public final class ContextCommands {
     }
 
     private final class Delete extends FileCommand {
-        private String name = "";
-        private final ConfirmOption confirmOption = new ConfirmOption();
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.name("delete", "Delete a context. The cluster itself does not change.");
-            arguments.parameter("NAME", value -> name = value);
-            confirmOption.declare(arguments);
-        }
+        private final Argument<String> name = parameter("NAME");
+        private final ConfirmOption confirmOption = include(new ConfirmOption());
 
         @Override
         public Integer call() {
             ContextFile contextFile = read();
-            check(contextFile, name);
+            check(contextFile, name.get());
             ConfirmOption.confirm(terminal, "delete the context " + name, confirmOption.isConfirmed());
             SortedMap<String, ClusterContext> all = new TreeMap<>(contextFile.all());
-            all.remove(name);
-            String current = contextFile.current().equals(name) ? "" : contextFile.current();
+            all.remove(name.get());
+            String current = contextFile.current().equals(name.get()) ? "" : contextFile.current();
             write(new ContextFile(current, all), "forgot " + name);
             return 0;
         }

@@ -1,9 +1,10 @@
 package io.althing.cli.config;
 
+import io.althing.cli.command.Argument;
+import io.althing.cli.command.ArgumentGroup;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
-import io.althing.cli.command.HasArguments;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
 import io.althing.cli.terminal.LineDiff;
@@ -14,42 +15,30 @@ import io.althing.client.kv.Bytes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// The command `config diff`. It compares two releases of a namespace, or a folder with the
 /// cluster's current releases.
 final class DiffCommand extends ClusterCommand {
     /// The options that select a namespace and two of its releases.
-    static final class Releases implements HasArguments {
-        private final NamespaceOptions namespaceOptions = new NamespaceOptions();
-        private long from;
-        private long to;
-
-        @Override
-        public void declare(Arguments arguments) {
-            namespaceOptions.declare(arguments);
-            arguments.option("--from", "RELEASE", "by default the one before --to", long.class, value -> from = value);
-            arguments.option("--to", "RELEASE", "by default the newest", long.class, value -> to = value);
-        }
+    static final class Releases extends ArgumentGroup {
+        private final NamespaceOptions namespaceOptions = include(new NamespaceOptions());
+        private final Argument<Long> from = option("--from", "RELEASE", "by default the one before --to", 0L);
+        private final Argument<Long> to = option("--to", "RELEASE", "by default the newest", 0L);
     }
 
     private final Releases releases = new Releases();
-    private final FolderComparison comparison = new FolderComparison();
-    private @Nullable Path folder;
+    private final Argument<Path> folder = optionalParameter("FOLDER", "as `config export` writes it", Path.class);
+    private final FolderComparison comparison = include(new FolderComparison());
 
     @Override
     public void declare(Arguments arguments) {
         super.declare(arguments);
-        arguments
-                .parameter("FOLDER", "as `config export` writes it", Path.class, value -> folder = value)
-                .arity("0..1");
-        comparison.declare(arguments);
         arguments.together(releases);
     }
 
     @Override
     protected void execute(Althing althing) throws IOException {
-        Path compared = folder;
+        Path compared = folder.orNull();
         boolean isNamespace = releases.namespaceOptions.isGiven();
         if (compared != null && !isNamespace) {
             List<FolderComparison.Difference> differences = comparison.compare(althing, compared);
@@ -60,9 +49,9 @@ final class DiffCommand extends ClusterCommand {
             }
         } else if (compared == null && isNamespace) {
             ConfigName name = releases.namespaceOptions.name();
-            List<Release> newer = release(althing, name, releases.to, 2);
-            Release older = releases.from != 0
-                    ? release(althing, name, releases.from, 1).getFirst()
+            List<Release> newer = release(althing, name, releases.to.get(), 2);
+            Release older = releases.from.get() != 0
+                    ? release(althing, name, releases.from.get(), 1).getFirst()
                     : newer.size() > 1 ? newer.getLast() : null;
             show(
                     name,

@@ -1,8 +1,8 @@
 package io.althing.cli.config;
 
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
+import io.althing.cli.command.ArgumentGroup;
 import io.althing.cli.command.CommandFailure;
-import io.althing.cli.command.HasArguments;
 import io.althing.cli.config.ConfigFolder.Entry;
 import io.althing.client.Althing;
 import io.althing.client.config.ConfigAdmin.Description;
@@ -19,11 +19,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /// Maps the files of a folder to namespaces, and finds the files that differ from the cluster's
 /// current releases.
-final class FolderComparison implements HasArguments {
+final class FolderComparison extends ArgumentGroup {
     private static final Pattern MARKED =
             Pattern.compile("\\{althing-encrypt}(.*?)\\{/althing-encrypt}", Pattern.DOTALL);
     private static final Pattern ENCRYPTED = Pattern.compile("\\{cipher:[0-9]+:[A-Za-z0-9_-]{38,}}");
@@ -42,19 +41,13 @@ final class FolderComparison implements HasArguments {
     /// @param before the text of the current release
     record Difference(ConfigName name, ConfigFile file, long release, String before) {}
 
-    private @Nullable Clients clients;
-
-    @Override
-    public void declare(Arguments arguments) {
-        arguments.option(
-                "--for",
-                "spring|apollo|nacos",
-                "whose clients read new files of the folder. `db.properties` is the namespace `db` for Spring (also"
-                        + " for the SDK) and Apollo; `application.yml` is `application` for Spring; Nacos keeps all"
-                        + " endings. Not needed for namespaces that exist or were exported",
-                Clients.class,
-                value -> clients = value);
-    }
+    private final Argument<Clients> clients = option(
+            "--for",
+            "spring|apollo|nacos",
+            "whose clients read new files of the folder. `db.properties` is the namespace `db` for Spring (also"
+                    + " for the SDK) and Apollo; `application.yml` is `application` for Spring; Nacos keeps all"
+                    + " endings. Not needed for namespaces that exist or were exported",
+            Clients.class);
 
     /// Returns the files that differ from their current release. Namespaces that have no file in
     /// the folder are ignored.
@@ -108,7 +101,7 @@ final class FolderComparison implements HasArguments {
     private ConfigName namespace(Althing althing, Entry entry) {
         ConfigName whole = entry.name();
         ConfigName shorter = entry.shorter();
-        if (clients == Clients.SPRING && whole.name().matches("application-.+\\.(properties|ya?ml)")) {
+        if (clients.orNull() == Clients.SPRING && whole.name().matches("application-.+\\.(properties|ya?ml)")) {
             throw CommandFailure.misused("the file " + entry.path() + " would reach no program: profiles are"
                     + " environments, so move it into the folder of that environment, without the profile in its name");
         }
@@ -122,7 +115,7 @@ final class FolderComparison implements HasArguments {
         boolean hasShorter =
                 releases(althing, shorter).stream().anyMatch(each -> each.file().format() == format);
         ConfigName existing = hasWhole == hasShorter ? null : hasWhole ? whole : shorter;
-        if (clients == null) {
+        if (!clients.isPresent()) {
             if (existing == null) {
                 throw CommandFailure.misused("the file " + entry.path() + " can be the namespace " + shorter.name()
                         + " or " + whole.name() + ": say whose clients read it, with --for spring (also for the SDK),"
@@ -130,7 +123,8 @@ final class FolderComparison implements HasArguments {
             }
             return existing;
         }
-        boolean isShorter = clients == Clients.SPRING || (clients == Clients.APOLLO && format == Format.PROPERTIES);
+        boolean isShorter =
+                clients.orNull() == Clients.SPRING || (clients.orNull() == Clients.APOLLO && format == Format.PROPERTIES);
         ConfigName wanted = isShorter ? shorter : whole;
         if (existing != null && !existing.equals(wanted)) {
             throw CommandFailure.failed("the file " + entry.path() + " would be the namespace " + wanted.name()

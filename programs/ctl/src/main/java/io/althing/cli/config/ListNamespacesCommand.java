@@ -1,8 +1,8 @@
 package io.althing.cli.config;
 
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
+import io.althing.cli.command.ArgumentGroup;
 import io.althing.cli.command.ClusterCommand;
-import io.althing.cli.command.HasArguments;
 import io.althing.client.Althing;
 import io.althing.client.config.ConfigAdmin.Page;
 import io.althing.client.config.ConfigAdmin.Summary;
@@ -14,21 +14,14 @@ import java.util.List;
 final class ListNamespacesCommand extends ClusterCommand {
     /// The options `--org`, `--app` and `--env`, which select the namespaces that a command works
     /// on.
-    static final class Filter implements HasArguments {
-        private String organisation = "";
-        private String application = "";
-        private String environment = "";
-
-        @Override
-        public void declare(Arguments arguments) {
-            arguments.option("--org", "NAME", "only of this organisation", value -> organisation = value);
-            arguments.option("--app", "NAME", "only of this application", value -> application = value);
-            arguments.option("--env", "NAME", "only of this environment", value -> environment = value);
-        }
+    static final class Filter extends ArgumentGroup {
+        private final Argument<String> organisation = option("--org", "NAME", "only of this organisation");
+        private final Argument<String> application = option("--app", "NAME", "only of this application");
+        private final Argument<String> environment = option("--env", "NAME", "only of this environment");
 
         private boolean matches(Summary each) {
-            return matches(application, each.name().application())
-                    && matches(environment, each.name().environment());
+            return matches(application.get(), each.name().application())
+                    && matches(environment.get(), each.name().environment());
         }
 
         private static boolean matches(String wanted, String name) {
@@ -36,7 +29,7 @@ final class ListNamespacesCommand extends ClusterCommand {
         }
 
         List<Summary> list(Althing althing) {
-            List<String> names = organisation.isEmpty() ? List.of() : List.of(organisation);
+            List<String> names = organisation.get().isEmpty() ? List.of() : List.of(organisation.get());
             return Pages.stream(page -> althing.configAdmin().list(names, page), Page::namespaces, Page::next)
                     .filter(this::matches)
                     .toList();

@@ -1,34 +1,26 @@
 package io.althing.cli.config;
 
-import io.althing.cli.command.Arguments;
-import io.althing.cli.command.HasArguments;
+import io.althing.cli.command.Argument;
+import io.althing.cli.command.ArgumentGroup;
 import io.althing.client.config.ConfigName;
 
 /// The options that identify one namespace: `--org`, `--app`, `--env`, `--cluster` and
 /// `--namespace`.
-final class NamespaceOptions implements HasArguments {
-    private String organisation = "default";
-    private String application = "";
-    private String environment = "default";
-    private String cluster = "default";
-    private String namespace = "application";
-
-    @Override
-    public void declare(Arguments arguments) {
-        arguments.option("--org", "NAME", "organisation; `default` by default", value -> organisation = value);
-        arguments
-                .option("--app", "NAME", "application", value -> application = value)
-                .required(true);
-        arguments.option("--env", "NAME", "environment; `default` by default", value -> environment = value);
-        arguments.option("--cluster", "NAME", "cluster; `default` by default", value -> cluster = value);
-        arguments.option("-n,--namespace", "NAME", "namespace; `application` by default", value -> namespace = value);
-    }
+final class NamespaceOptions extends ArgumentGroup {
+    private final Argument<String> organisation =
+            option("--org", "NAME", "organisation; `default` by default", "default");
+    private final Argument<String> application = requiredOption("--app", "NAME", "application");
+    private final Argument<String> environment =
+            option("--env", "NAME", "environment; `default` by default", "default");
+    private final Argument<String> cluster = option("--cluster", "NAME", "cluster; `default` by default", "default");
+    private final Argument<String> namespace =
+            option("-n,--namespace", "NAME", "namespace; `application` by default", "application");
 
     boolean isGiven() {
-        return !application.isEmpty();
+        return application.isPresent() && !application.get().isEmpty();
     }
 
     ConfigName name() {
-        return new ConfigName(organisation, application, environment, cluster, namespace);
+        return new ConfigName(organisation.get(), application.get(), environment.get(), cluster.get(), namespace.get());
     }
 }

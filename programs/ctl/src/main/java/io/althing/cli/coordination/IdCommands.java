@@ -1,13 +1,12 @@
 package io.althing.cli.coordination;
 
 import io.althing.cli.command.Argument;
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.ArgumentGroup;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommandGroup;
 import io.althing.cli.command.CommonOptions;
 import io.althing.cli.command.CtlCommand;
-import io.althing.cli.command.HasArguments;
 import io.althing.cli.command.Subcommand;
 import io.althing.cli.terminal.Json;
 import io.althing.client.Althing;
@@ -49,20 +48,15 @@ public final class IdCommands {
     }
 
     /// The option `--count`, which says how many ids to generate.
-    static final class Count implements HasArguments {
-        private int count = 1;
-
-        @Override
-        public void declare(Arguments arguments) {
-            arguments.option(
-                    "-n,--count", "N", "number of ids, one per line; 1 by default", int.class, value -> count = value);
-        }
+    static final class Count extends ArgumentGroup {
+        private final Argument<Integer> count =
+                option("-n,--count", "N", "number of ids, one per line; 1 by default", 1);
 
         int checked() {
-            if (count < 1 || count > COUNT_MAX) {
+            if (count.get() < 1 || count.get() > COUNT_MAX) {
                 throw CommandFailure.misused("--count must be 1 to " + COUNT_MAX + ", not " + count);
             }
-            return count;
+            return count.get();
         }
 
         void show(CommonOptions commonOptions, Supplier<Object> ids) {

@@ -1,7 +1,7 @@
 package io.althing.cli.diagnostics;
 
 import com.google.errorprone.annotations.FormatMethod;
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommandGroup;
@@ -54,42 +54,22 @@ public final class CheckCommands {
         private static final double DEVIATION_MAX_SECONDS = 0.1;
         private static final Duration DEFRAGMENT_AT_MOST = Duration.ofMinutes(10);
 
-        private Load load = Load.S;
-        private String prefix = "/etcdctl-check-perf/";
-        private int seconds = 60;
-        private boolean isCompacted;
-        private boolean isDefragmented;
+        private final Argument<Load> load = option(
+                "--load",
+                "s|m|l|xl",
+                "150, 1000, 8000 or 15000 writes a second by 50, 200, 500 or 1000 clients; s by default",
+                Load.S);
+        private final Argument<String> prefix = option(
+                "--prefix",
+                "KEY",
+                "prefix of the written keys; /etcdctl-check-perf/ by default. They are deleted afterwards",
+                "/etcdctl-check-perf/");
+        private final Argument<Integer> seconds = option("--seconds", "N", "duration; 60 by default", 60);
+        private final Argument<Boolean> isCompacted =
+                flagWithValue("--auto-compact", "compact afterwards; this also deletes the history of other keys");
+        private final Argument<Boolean> isDefragmented =
+                flagWithValue("--auto-defrag", "defragment all members afterwards");
         private boolean isPassed;
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.option(
-                    "--load",
-                    "s|m|l|xl",
-                    "150, 1000, 8000 or 15000 writes a second by 50, 200, 500 or 1000 clients; s by default",
-                    Load.class,
-                    value -> load = value);
-            arguments.option(
-                    "--prefix",
-                    "KEY",
-                    "prefix of the written keys; /etcdctl-check-perf/ by default. They are deleted afterwards",
-                    value -> prefix = value);
-            arguments.option("--seconds", "N", "duration; 60 by default", int.class, value -> seconds = value);
-            arguments
-                    .flag(
-                            "--auto-compact",
-                            "compact afterwards; this also deletes the history of other keys",
-                            value -> isCompacted = value)
-                    .paramLabel("true|false")
-                    .arity("0..1")
-                    .fallbackValue("true");
-            arguments
-                    .flag("--auto-defrag", "defragment all members afterwards", value -> isDefragmented = value)
-                    .paramLabel("true|false")
-                    .arity("0..1")
-                    .fallbackValue("true");
-        }
 
         @Override
         public Integer call() throws Exception {
@@ -99,11 +79,11 @@ public final class CheckCommands {
 
         @Override
         protected void execute(Althing althing) throws InterruptedException {
-            if (seconds < 1 || seconds > SECONDS_MAX || prefix.isEmpty()) {
+            if (seconds.get() < 1 || seconds.get() > SECONDS_MAX || prefix.get().isEmpty()) {
                 throw CommandFailure.misused(
                         "--seconds must be 1 to " + SECONDS_MAX + ", and --prefix must not be empty");
             }
-            Keys keys = Keys.prefix(commonOptions.bytes(prefix));
+            Keys keys = Keys.prefix(commonOptions.bytes(prefix.get()));
             if (althing.kv().count(keys).await() > 0) {
                 throw CommandFailure.failed("there are keys with the prefix " + prefix
                         + ", which would be deleted: use another --prefix, or `althing ctl del --prefix " + prefix
@@ -111,14 +91,15 @@ public final class CheckCommands {
             }
             PerfRun.Outcome outcome;
             try (ProgressLine progressLine = new ProgressLine(commonOptions.terminal(), "writing")) {
-                outcome = new PerfRun(althing, commonOptions.bytes(prefix), load.perSecond, load.clients)
-                        .run(seconds, progressLine);
+                outcome = new PerfRun(
+                                althing, commonOptions.bytes(prefix.get()), load.get().perSecond, load.get().clients)
+                        .run(seconds.get(), progressLine);
             } finally {
                 long revision = althing.kv().delete(Delete.of(keys)).await().revision();
-                if (isCompacted) {
+                if (isCompacted.get()) {
                     althing.kv().compact(revision).await();
                 }
-                if (isDefragmented) {
+                if (isDefragmented.get()) {
                     defragment(althing);
                 }
             }
@@ -134,7 +115,7 @@ public final class CheckCommands {
         }
 
         private void judge(PerfRun.Outcome outcome) {
-            boolean isEnough = outcome.perSecond() >= SHARE_MIN * load.perSecond;
+            boolean isEnough = outcome.perSecond() >= SHARE_MIN * load.get().perSecond;
             boolean isQuick = outcome.slowestSeconds() <= SLOWEST_MAX_SECONDS;
             boolean isEven = outcome.deviationSeconds() <= DEVIATION_MAX_SECONDS;
             boolean isWhole = outcome.failures().isEmpty();
@@ -142,7 +123,7 @@ public final class CheckCommands {
             if (commonOptions.isStructured()) {
                 commonOptions.print(Json.of("passed", isPassed)
                         .with("writesPerSecond", outcome.perSecond())
-                        .with("wantedPerSecond", load.perSecond)
+                        .with("wantedPerSecond", load.get().perSecond)
                         .with("slowestSeconds", outcome.slowestSeconds())
                         .with("deviationSeconds", outcome.deviationSeconds())
                         .with("p50Seconds", outcome.percentileSeconds(0.5))
@@ -150,7 +131,7 @@ public final class CheckCommands {
                         .with("failures", outcome.failures()));
                 return;
             }
-            line(isEnough, "Throughput is %.0f writes/s, the target is %d", outcome.perSecond(), load.perSecond);
+            line(isEnough, "Throughput is %.0f writes/s, the target is %d", outcome.perSecond(), load.get().perSecond);
             line(isQuick, "Slowest request took %.6fs", outcome.slowestSeconds());
             line(isEven, "Stddev is %.6fs", outcome.deviationSeconds());
             for (String each : List.copyOf(outcome.failures())) {

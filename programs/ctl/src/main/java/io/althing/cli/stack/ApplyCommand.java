@@ -2,6 +2,7 @@ package io.althing.cli.stack;
 
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.CommandFailure;
+import io.althing.cli.stack.StackArguments.Part;
 import io.althing.cli.terminal.Json;
 import io.althing.client.Althing;
 import io.althing.stacks.engine.ApplyResult;
@@ -32,16 +33,13 @@ final class ApplyCommand extends StackCommand implements ApplyListener {
     @Override
     public void declare(Arguments arguments) {
         super.declare(arguments);
-        stack.declareName(arguments);
-        stack.declareLock(arguments);
-        stack.declareProviders(arguments);
-        stack.declareTargets(arguments);
+        stack.declare(arguments, Part.NAME, Part.LOCK, Part.PROVIDERS, Part.TARGETS);
         arguments.flag("--auto-approve,--yes,-y", "do not ask for confirmation", value -> isApproved = value);
         if (destroys) {
             arguments.name("destroy", "Destroy all objects of a stack, after showing them and asking.");
         } else {
             arguments.name("apply", "Show the plan, ask, and make the changes. It continues an interrupted apply.");
-            stack.declareReplacements(arguments);
+            stack.declare(arguments, Part.REPLACEMENTS);
             arguments.option(
                     "--plan",
                     "FILE",

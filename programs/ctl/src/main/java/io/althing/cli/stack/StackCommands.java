@@ -1,10 +1,12 @@
 package io.althing.cli.stack;
 
+import io.althing.cli.command.Argument;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommandGroup;
 import io.althing.cli.command.HasArguments;
 import io.althing.cli.command.Subcommand;
+import io.althing.cli.stack.StackArguments.Part;
 import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
 import io.althing.format.hcl.Diagnostics;
@@ -28,7 +30,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
 /// The `stack` commands, which plan and apply a folder of Terraform `.tf` files.
@@ -67,32 +68,25 @@ public final class StackCommands {
     }
 
     private static final class ShowPlan extends StackCommand {
-        private boolean destroys;
-        private boolean hasDetailedExitCode;
-        private @Nullable Path file;
+        private final Argument<Boolean> destroys = flag("--destroy", "plan to destroy all objects");
+        private final Argument<Boolean> hasDetailedExitCode =
+                flag("--detailed-exitcode", "exit with 2 if there are changes");
+        private final Argument<Path> file = option("--out", "FILE", "save the plan for `apply --plan`", Path.class);
 
         @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            stack.declareName(arguments);
-            stack.declareProviders(arguments);
-            stack.declareTargets(arguments);
-            stack.declareReplacements(arguments);
-            arguments.flag("--destroy", "plan to destroy all objects", value -> destroys = value);
-            arguments.flag(
-                    "--detailed-exitcode", "exit with 2 if there are changes", value -> hasDetailedExitCode = value);
-            arguments.option("--out", "FILE", "save the plan for `apply --plan`", Path.class, value -> file = value);
+        protected void declareFirst(Arguments arguments) {
+            stack.declare(arguments, Part.NAME, Part.PROVIDERS, Part.TARGETS, Part.REPLACEMENTS);
         }
 
         @Override
         protected void execute(Althing althing) {
             try (Stack opened = stack.open(althing, commonOptions)) {
-                Plan plan = opened.plan(stack.planOptions(destroys));
+                Plan plan = opened.plan(stack.planOptions(destroys.get()));
                 print(plan);
-                if (file != null) {
-                    Files.writeString(file, opened.save(plan).toJson());
+                if (file.isPresent()) {
+                    Files.writeString(file.get(), opened.save(plan).toJson());
                 }
-                exitCode = hasDetailedExitCode && plan.hasChanges() ? DIFFERENT : 0;
+                exitCode = hasDetailedExitCode.get() && plan.hasChanges() ? DIFFERENT : 0;
             } catch (IOException e) {
                 throw CommandFailure.failed("cannot save the plan: " + e);
             }
@@ -101,10 +95,8 @@ public final class StackCommands {
 
     private static final class ShowDrift extends StackCommand {
         @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            stack.declareName(arguments);
-            stack.declareProviders(arguments);
+        protected void declareFirst(Arguments arguments) {
+            stack.declare(arguments, Part.NAME, Part.PROVIDERS);
         }
 
         @Override
@@ -122,57 +114,48 @@ public final class StackCommands {
     }
 
     private static final class ImportObject extends StackCommand {
-        private String address = "";
-        private String id = "";
+        private final Argument<String> address = parameter("ADDRESS", "such as random_id.suffix");
+        private final Argument<String> id = parameter("ID", "as the provider documents it for imports");
 
         @Override
         public void declare(Arguments arguments) {
             super.declare(arguments);
-            arguments.parameter("ADDRESS", "such as random_id.suffix", value -> address = value);
-            arguments.parameter("ID", "as the provider documents it for imports", value -> id = value);
-            stack.declareName(arguments);
-            stack.declareLock(arguments);
-            stack.declareProviders(arguments);
+            stack.declare(arguments, Part.NAME, Part.LOCK, Part.PROVIDERS);
         }
 
         @Override
         protected void execute(Althing althing) {
             try (Stack opened = stack.open(althing, commonOptions)) {
-                opened.importObject(address, id);
-                commonOptions.print("imported " + address, "imported", address);
+                opened.importObject(address.get(), id.get());
+                commonOptions.print("imported " + address, "imported", address.get());
             }
         }
     }
 
     private static final class ShowOutput extends StackCommand {
-        private String raw = "";
+        private final Argument<String> raw =
+                option("--raw", "OUTPUT", "show only this value, without quotes, even if it is sensitive");
 
         @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            stack.declareName(arguments);
-            arguments.option(
-                    "--raw",
-                    "OUTPUT",
-                    "show only this value, without quotes, even if it is sensitive",
-                    value -> raw = value);
+        protected void declareFirst(Arguments arguments) {
+            stack.declare(arguments, Part.NAME);
         }
 
         @Override
         protected void execute(Althing althing) {
             StateFile state = StateFile.parse(althing.stack(stack.name()).read().orElseThrow(this::noState));
-            if (raw.isEmpty()) {
+            if (raw.get().isEmpty()) {
                 state.outputs().forEach((name, stored) -> printOutput(name, StoredOutputs.decode(stored)));
                 return;
             }
-            var output = state.outputs().get(raw);
+            var output = state.outputs().get(raw.get());
             if (output == null) {
                 throw CommandFailure.failed("there is no output '" + raw + "'; the state has "
                         + state.outputs().keySet());
             }
             Value value = StoredOutputs.decode(output).unmarked();
             printOutput(
-                    raw,
+                    raw.get(),
                     value,
                     value.type().equals(Type.STRING) ? value.asString() : JsonTrees.write(HclJson.encode(value)));
         }
@@ -190,7 +173,7 @@ public final class StackCommands {
         public void declare(Arguments arguments) {
             arguments.name(
                     "graph", "Show the dependencies between resources in Graphviz's language; needs no cluster.");
-            stack.declareFolder(arguments);
+            stack.declare(arguments, Part.FOLDER);
             arguments.help();
         }
 
@@ -210,11 +193,8 @@ public final class StackCommands {
 
     private static final class Recover extends StackCommand {
         @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            stack.declareName(arguments);
-            stack.declareLock(arguments);
-            stack.declareAssumption(arguments);
+        protected void declareFirst(Arguments arguments) {
+            stack.declare(arguments, Part.NAME, Part.LOCK, Part.ASSUMPTION);
         }
 
         @Override

@@ -1,11 +1,10 @@
 package io.althing.cli.zookeeper;
 
 import io.althing.cli.command.Argument;
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.ArgumentGroup;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.ConfirmOption;
-import io.althing.cli.command.HasArguments;
 import io.althing.client.Althing;
 import io.althing.client.admin.Znode;
 import io.althing.client.admin.Znodes;
@@ -15,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// The `zk` commands that change the tree: `create`, `set`, `rm` and `rmr`.
 final class ZnodeWriteCommands {
@@ -25,59 +23,35 @@ final class ZnodeWriteCommands {
     private ZnodeWriteCommands() {}
 
     static final class Create extends ClusterCommand {
-        private String path = "";
-        private @Nullable String data;
-        private boolean isSequential;
-        private boolean isContainer;
-        private int ttlSeconds;
-
-        @Override
-        public void declare(Arguments arguments) {
-            super.declare(arguments);
-            arguments.parameter(ZooKeeperCommands.PATH, value -> path = value);
-            arguments
-                    .parameter("DATA", "no data by default", value -> data = value)
-                    .arity("0..1");
-            arguments.flag(
-                    "--sequential", "append the next number of the parent to the path", value -> isSequential = value);
-            arguments.flag(
-                    "--container", "the node is deleted some time after its last child", value -> isContainer = value);
-            arguments.option(
-                    "--ttl",
-                    "SECONDS",
-                    "delete the node when it has no children and did not change for this time",
-                    int.class,
-                    value -> ttlSeconds = value);
-        }
+        private final Argument<String> path = parameter(ZooKeeperCommands.PATH);
+        private final Argument<String> data = optionalParameter("DATA", "no data by default", String.class);
+        private final Argument<Boolean> isSequential =
+                flag("--sequential", "append the next number of the parent to the path");
+        private final Argument<Boolean> isContainer =
+                flag("--container", "the node is deleted some time after its last child");
+        private final Argument<Integer> ttlSeconds = option(
+                "--ttl", "SECONDS", "delete the node when it has no children and did not change for this time", 0);
 
         @Override
         protected void execute(Althing althing) {
-            if (ttlSeconds < 0 || ttlSeconds > 0 && isContainer) {
+            if (ttlSeconds.get() < 0 || ttlSeconds.get() > 0 && isContainer.get()) {
                 throw CommandFailure.misused("--ttl must be at least 1, and needs a node without --container");
             }
-            Znode.Kind kind =
-                    isContainer ? Znode.Kind.CONTAINER : ttlSeconds > 0 ? Znode.Kind.TTL : Znode.Kind.PERSISTENT;
-            Optional<Bytes> bytes = Optional.ofNullable(data).map(commonOptions::bytes);
+            Znode.Kind kind = isContainer.get()
+                    ? Znode.Kind.CONTAINER
+                    : ttlSeconds.get() > 0 ? Znode.Kind.TTL : Znode.Kind.PERSISTENT;
+            Optional<Bytes> bytes = Optional.ofNullable(data.orNull()).map(commonOptions::bytes);
             String created = althing.znodes()
-                    .create(path, bytes, kind, Duration.ofSeconds(ttlSeconds), isSequential)
+                    .create(path.get(), bytes, kind, Duration.ofSeconds(ttlSeconds.get()), isSequential.get())
                     .await();
             commonOptions.print("created " + created, "path", created);
         }
     }
 
     /// The option `--version`, which makes a change conditional on the version of the node's data.
-    static final class VersionOption implements HasArguments {
-        private int version = Znodes.ANY_VERSION;
-
-        @Override
-        public void declare(Arguments arguments) {
-            arguments.option(
-                    "--version",
-                    "N",
-                    "change it only if its data has this version",
-                    int.class,
-                    value -> version = value);
-        }
+    static final class VersionOption extends ArgumentGroup {
+        private final Argument<Integer> version =
+                option("--version", "N", "change it only if its data has this version", Znodes.ANY_VERSION);
     }
 
     static final class Set extends ClusterCommand {
@@ -88,7 +62,7 @@ final class ZnodeWriteCommands {
         @Override
         protected void execute(Althing althing) {
             Znode.Stat stat = althing.znodes()
-                    .set(path.get(), commonOptions.bytes(data.get()), versionOption.version)
+                    .set(path.get(), commonOptions.bytes(data.get()), versionOption.version.get())
                     .await();
             commonOptions.print("written as version " + stat.version(), "version", stat.version());
         }
@@ -100,7 +74,9 @@ final class ZnodeWriteCommands {
 
         @Override
         protected void execute(Althing althing) {
-            althing.znodes().delete(List.of(path.get()), versionOption.version).await();
+            althing.znodes()
+                    .delete(List.of(path.get()), versionOption.version.get())
+                    .await();
             commonOptions.print("deleted " + path, "deleted", 1);
         }
     }

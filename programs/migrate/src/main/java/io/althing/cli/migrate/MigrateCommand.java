@@ -1,5 +1,6 @@
 package io.althing.cli.migrate;
 
+import io.althing.cli.command.Argument;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
@@ -42,10 +43,16 @@ public abstract class MigrateCommand extends ClusterCommand {
     private final List<Closeable> resources = new ArrayList<>();
     private @Nullable Path file;
     private String address = "";
-    private boolean isDry;
-    private boolean isReplacing;
-    private boolean skipsSnapshot;
-    private boolean isComparing;
+    private final Argument<Boolean> isDry =
+            flag("--dry-run", "write nothing: show what would move, and what would not");
+    private final Argument<Boolean> isReplacing = flag(
+            "--replace",
+            "replace what the cluster has under the same name with other content, after saving a snapshot");
+    private final Argument<Boolean> skipsSnapshot =
+            flag("--without-snapshot", "with --replace: keep no copy of the replaced data");
+    private final Argument<Boolean> compares =
+            flag("--compare", "write nothing: only compare; the exit code is 1 if something is missing or different");
+    private boolean comparesOnly;
 
     /// Creates the command for one source system.
     ///
@@ -82,12 +89,12 @@ public abstract class MigrateCommand extends ClusterCommand {
     /// Returns whether `--compare` was given. Such a run writes nothing, so it does not need
     /// options such as `--make-permanent`.
     protected final boolean isComparing() {
-        return isComparing;
+        return comparesOnly || compares.get();
     }
 
     /// Makes the command behave as if `--compare` was given.
     protected final void compareOnly() {
-        isComparing = true;
+        comparesOnly = true;
     }
 
     /// Completes the sentence "--replace …" in the refusal of other content.
@@ -112,19 +119,6 @@ public abstract class MigrateCommand extends ClusterCommand {
         if (!addressLabel.isEmpty()) {
             arguments.option("--from", addressLabel, "the running system, instead of FILE", value -> address = value);
         }
-        arguments.flag("--dry-run", "write nothing: show what would move, and what would not", value -> isDry = value);
-        arguments.flag(
-                "--replace",
-                "replace what the cluster has under the same name with other content, after saving a snapshot",
-                value -> isReplacing = value);
-        arguments.flag(
-                "--without-snapshot",
-                "with --replace: keep no copy of the replaced data",
-                value -> skipsSnapshot = value);
-        arguments.flag(
-                "--compare",
-                "write nothing: only compare; the exit code is 1 if something is missing or different",
-                value -> isComparing |= value);
     }
 
     @Override
@@ -138,7 +132,7 @@ public abstract class MigrateCommand extends ClusterCommand {
                             ? "`ctl migrate follow` copies a running system"
                             : "give the address of a running system with --from"));
         }
-        if (isComparing && (isDry || isReplacing)) {
+        if (isComparing() && (isDry.get() || isReplacing.get())) {
             throw CommandFailure.misused("--compare writes nothing: omit --dry-run and --replace");
         }
         try {
@@ -157,19 +151,19 @@ public abstract class MigrateCommand extends ClusterCommand {
             Inventory inventory = read(althing);
             List<Pass<?>> before = pass(inventory, "checking", Set.of());
             print(before, inventory);
-            if (isComparing) {
+            if (isComparing()) {
                 requireEqual(before, 0, inventory);
                 return;
             }
             requireNoConflict(before);
-            if (isDry) {
+            if (isDry.get()) {
                 long due = sum(before, Match.MISSING) + sum(before, Match.DIFFERENT);
                 commonOptions.print("dry run: would write " + due + " items; nothing was written", "wouldWrite", due);
                 requireComplete(inventory);
                 return;
             }
             boolean replaces = sum(before, Match.DIFFERENT) > 0;
-            if (replaces && !skipsSnapshot) {
+            if (replaces && !skipsSnapshot.get()) {
                 saveSnapshot(althing);
             }
             outcome = "a part may have been written: run the same command again to continue";
@@ -251,7 +245,7 @@ public abstract class MigrateCommand extends ClusterCommand {
     }
 
     private void requireNoConflict(List<Pass<?>> runs) {
-        if (!isReplacing && sum(runs, Match.DIFFERENT) > 0) {
+        if (!isReplacing.get() && sum(runs, Match.DIFFERENT) > 0) {
             throw CommandFailure.failed("the cluster has other content for " + examples(runs, Match.DIFFERENT)
                     + "; nothing was written: --replace " + effectOfReplace());
         }
@@ -260,14 +254,14 @@ public abstract class MigrateCommand extends ClusterCommand {
     private void requireEqual(List<Pass<?>> runs, long written, Inventory inventory) {
         long total = runs.stream().mapToLong(Pass::total).sum();
         long equal = sum(runs, Match.EQUAL);
-        String done = isComparing ? "" : "wrote " + written + " items; ";
+        String done = isComparing() ? "" : "wrote " + written + " items; ";
         if (equal < total) {
             String missing = examples(runs, Match.MISSING);
             String different = examples(runs, Match.DIFFERENT);
             throw CommandFailure.failed(done + (total - equal) + " of " + total + " items differ"
                     + (missing.isEmpty() ? "" : "; missing in the cluster are " + missing)
                     + (different.isEmpty() ? "" : "; other content have " + different)
-                    + (isComparing ? "" : "; stop the clients that write, and run it again with --replace"));
+                    + (isComparing() ? "" : "; stop the clients that write, and run it again with --replace"));
         }
         commonOptions.print(
                 done + "all " + total

@@ -6,7 +6,7 @@ import static io.althing.cli.migrate.JsonServer.text;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.migrate.Inventory;
 import io.althing.cli.migrate.JsonServer;
@@ -28,9 +28,14 @@ import java.util.TreeSet;
 public final class ApolloMigration extends MigrateCommand {
     private static final int PAGE_SIZE = 100;
 
-    private String organisation = "default";
-    private String environment = "";
-    private boolean isOnlyKeys;
+    private final Argument<String> environment = option(
+            "--environment",
+            "NAME",
+            "with --from: the environment of the cluster that gets the data; by default `default`");
+    private final Argument<String> organisation = option(
+            "--organisation", "NAME", "the one of the members' --apollo-organisation; by default `default`", "default");
+    private final Argument<Boolean> isOnlyKeys =
+            flag("--only-access-keys", "with --from: copy no namespaces, because `migrate follow` copies them");
 
     public ApolloMigration() {
         super(
@@ -42,33 +47,14 @@ public final class ApolloMigration extends MigrateCommand {
     }
 
     @Override
-    public void declare(Arguments arguments) {
-        super.declare(arguments);
-        arguments.option(
-                "--environment",
-                "NAME",
-                "with --from: the environment of the cluster that gets the data; by default `default`",
-                value -> environment = value);
-        arguments.option(
-                "--organisation",
-                "NAME",
-                "the one of the members' --apollo-organisation; by default `default`",
-                value -> organisation = value);
-        arguments.flag(
-                "--only-access-keys",
-                "with --from: copy no namespaces, because `migrate follow` copies them",
-                value -> isOnlyKeys = value);
-    }
-
-    @Override
     protected void readFile(Path file, Althing althing, Inventory inventory) throws IOException {
-        if (!environment.isEmpty()) {
+        if (!environment.get().isEmpty()) {
             throw CommandFailure.misused("an export names its environments: omit --environment");
         }
-        if (isOnlyKeys) {
+        if (isOnlyKeys.get()) {
             throw CommandFailure.misused("an export has no access keys: give --from");
         }
-        var data = new ApolloData(organisation);
+        var data = new ApolloData(organisation.get());
         PortalExport.read(file, data);
         data.addTo(inventory, althing);
         inventory.mention("access keys and gray releases", "an export has none: use --from for the keys");
@@ -79,14 +65,14 @@ public final class ApolloMigration extends MigrateCommand {
 
     @Override
     protected void readRunning(String address, Althing althing, Inventory inventory) throws IOException {
-        environment = environment.isEmpty() ? "default" : environment;
+        environment.set(environment.get().isEmpty() ? "default" : environment.get());
         var port = new TargetPort(commonOptions, "apollo", "http", 8090);
-        var data = new ApolloData(organisation);
+        var data = new ApolloData(organisation.get());
         try (var source = new JsonServer(port, address, commonOptions.timeout())) {
             source.setHeader("Authorization", sourcePassword());
             for (String app : apps(source)) {
                 readAccessKeys(source, app, data, inventory);
-                if (!isOnlyKeys) {
+                if (!isOnlyKeys.get()) {
                     readNamespaces(source, app, data, inventory);
                 }
             }
@@ -113,7 +99,7 @@ public final class ApolloMigration extends MigrateCommand {
             throws IOException {
         for (JsonNode key : accessKeys(source, "/apps/" + encoded(app))) {
             if (text(key, "enabled").equals("true")) {
-                data.addAccessKey(environment, app, text(key, "id"), text(key, "secret"));
+                data.addAccessKey(environment.get(), app, text(key, "id"), text(key, "secret"));
             } else {
                 inventory.mention("access keys that are disabled", app, "they stay invalid");
             }
@@ -125,7 +111,7 @@ public final class ApolloMigration extends MigrateCommand {
         String path = "/apps/" + encoded(app);
         for (JsonNode each : list(source.get(path + "/appnamespaces", Map.of()), "namespaces")) {
             if (text(each, "public").equals("true") || text(each, "isPublic").equals("true")) {
-                data.addPublic(environment, app, text(each, "name"));
+                data.addPublic(environment.get(), app, text(each, "name"));
             }
         }
         for (JsonNode listed : list(source.get(path + "/clusters", Map.of()), "clusters")) {
@@ -138,7 +124,7 @@ public final class ApolloMigration extends MigrateCommand {
                 if (release.isNull()) {
                     inventory.omit("namespaces without a release", shown, "clients read nothing from them");
                 } else if (JsonDialect.LENIENT.parse(text(release, "configurations")) instanceof ObjectNode items) {
-                    data.addNamespace(environment, app, cluster, name, JsonServer.texts(items));
+                    data.addNamespace(environment.get(), app, cluster, name, JsonServer.texts(items));
                 } else {
                     throw new IOException("the release of " + shown + " has no items");
                 }

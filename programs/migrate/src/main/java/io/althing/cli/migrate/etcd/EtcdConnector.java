@@ -1,6 +1,6 @@
 package io.althing.cli.migrate.etcd;
 
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommonOptions;
 import io.althing.cli.migrate.engine.MigrationSource;
@@ -14,31 +14,18 @@ import io.althing.client.error.RefusedException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// The options with which commands connect to a running etcd.
 public final class EtcdConnector extends SourceSystem {
-    private String user = "";
-    private @Nullable Path authorities;
-    private @Nullable Path certificate;
-    private @Nullable Path key;
+    private final Argument<String> user = option(
+            "--from-user", "NAME", "user of etcd with the role root; the password is read from $ALTHING_FROM_PASSWORD");
+    private final Argument<Path> authorities =
+            option("--from-cacert", "FILE", "certificate authorities of etcd", Path.class);
+    private final Argument<Path> certificate = option("--from-cert", "FILE", "client certificate for etcd", Path.class);
+    private final Argument<Path> key = option("--from-key", "FILE", "its key, in PKCS#8", Path.class);
 
     public EtcdConnector() {
         super("etcd", "URL,...");
-    }
-
-    @Override
-    public void declare(Arguments arguments) {
-        arguments.option(
-                "--from-user",
-                "NAME",
-                "user of etcd with the role root; the password is read from $ALTHING_FROM_PASSWORD",
-                value -> user = value);
-        arguments.option(
-                "--from-cacert", "FILE", "certificate authorities of etcd", Path.class, value -> authorities = value);
-        arguments.option(
-                "--from-cert", "FILE", "client certificate for etcd", Path.class, value -> certificate = value);
-        arguments.option("--from-key", "FILE", "its key, in PKCS#8", Path.class, value -> key = value);
     }
 
     private static String hostAndPort(String address) {
@@ -47,7 +34,7 @@ public final class EtcdConnector extends SourceSystem {
 
     /// Connects to the members of etcd, whose addresses are separated by commas.
     public Althing connect(String addresses, CommonOptions common) throws IOException {
-        if ((certificate == null) != (key == null)) {
+        if (certificate.isPresent() != key.isPresent()) {
             throw CommandFailure.misused("--from-cert and --from-key need each other: use both");
         }
         List<String> members = List.of(addresses.split(",", -1));
@@ -59,13 +46,18 @@ public final class EtcdConnector extends SourceSystem {
         AlthingOptions options = options(common);
         return Althing.connect(
                 members,
-                user.isEmpty() ? options : options.login(user, common.terminal().variable("ALTHING_FROM_PASSWORD")));
+                user.get().isEmpty()
+                        ? options
+                        : options.login(user.get(), common.terminal().variable("ALTHING_FROM_PASSWORD")));
     }
 
     private AlthingOptions options(CommonOptions common) {
-        Tls trust = authorities == null ? Tls.system() : Tls.trusting(authorities);
+        Tls trust = !authorities.isPresent() ? Tls.system() : Tls.trusting(authorities.get());
         return AlthingOptions.defaults()
-                .tls(certificate == null || key == null ? trust : trust.withCertificate(certificate, key))
+                .tls(
+                        !certificate.isPresent() || !key.isPresent()
+                                ? trust
+                                : trust.withCertificate(certificate.get(), key.get()))
                 .timeout(common.timeout())
                 .answerBytesMax(EtcdSource.RESPONSE_BYTES_MAX)
                 .lazily();
@@ -84,7 +76,8 @@ public final class EtcdConnector extends SourceSystem {
     private boolean hasAuthentication(String addresses, CommonOptions common) {
         try (Althing anonymous = Althing.connect(List.of(addresses.split(",", -1)), options(common))) {
             anonymous.kv().get(MigrationSource.OWN_NAME).await();
-            return certificate != null && anonymous.access().status().await().isEnabled();
+            return certificate.isPresent()
+                    && anonymous.access().status().await().isEnabled();
         } catch (AuthenticationException | AccessDeniedException _) {
             return true;
         } catch (RefusedException _) {

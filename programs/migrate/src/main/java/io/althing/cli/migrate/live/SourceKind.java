@@ -1,9 +1,9 @@
 package io.althing.cli.migrate.live;
 
 import io.althing.api.v1.Migration;
+import io.althing.cli.command.ArgumentGroup;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.CommonOptions;
-import io.althing.cli.command.HasArguments;
 import io.althing.cli.migrate.engine.Findings;
 import io.althing.cli.migrate.engine.Ledger;
 import io.althing.cli.migrate.engine.Transfer;
@@ -13,7 +13,7 @@ import java.io.IOException;
 import java.util.Map;
 
 /// A kind of source, with its own command-line options. Each command has its own instance.
-public abstract class SourceKind implements HasArguments {
+public abstract class SourceKind extends ArgumentGroup {
     private final String kind;
     protected final String addressLabel;
 
@@ -51,9 +51,6 @@ public abstract class SourceKind implements HasArguments {
     public final String kind() {
         return kind;
     }
-
-    @Override
-    public void declare(Arguments arguments) {}
 
     /// Declares the options that only `migrate follow` has.
     public void declareForFollower(Arguments arguments) {}

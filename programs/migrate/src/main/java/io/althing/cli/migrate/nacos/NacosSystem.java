@@ -1,6 +1,5 @@
 package io.althing.cli.migrate.nacos;
 
-import io.althing.cli.command.Arguments;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommonOptions;
 import io.althing.cli.migrate.database.ConfigPrefix;
@@ -13,15 +12,10 @@ import java.util.stream.Collectors;
 /// The options with which the commands of a live migration connect to Nacos and its database.
 public final class NacosSystem extends SourceSystem {
 
-    private final NacosLogin login = new NacosLogin();
+    private final NacosLogin login = include(new NacosLogin());
 
     public NacosSystem() {
         super("nacos", "URL,...," + SourceDatabase.ADDRESS_LABEL);
-    }
-
-    @Override
-    public void declare(Arguments arguments) {
-        login.declare(arguments);
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.althing.cli.migrate.zookeeper;
 
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.Argument;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommonOptions;
 import io.althing.cli.command.PermanenceOption;
@@ -10,22 +10,12 @@ import java.util.List;
 
 /// The options with which commands connect to a running ZooKeeper ensemble.
 public final class EnsembleOptions extends SourceSystem {
-    private final PermanenceOption permanence = new PermanenceOption();
-    private List<String> logins = List.of();
+    private final PermanenceOption permanence = include(new PermanenceOption());
+    private final Argument<List<String>> logins = repeatedOption(
+            "--from-auth", "SCHEME:ID", "login at the ensemble, such as digest:super:PASSWORD; can be repeated");
 
     public EnsembleOptions() {
         super("zookeeper", "HOST:PORT,...");
-    }
-
-    @Override
-    public void declare(Arguments arguments) {
-        permanence.declare(arguments);
-        arguments.list(
-                "--from-auth",
-                "SCHEME:ID",
-                "login at the ensemble, such as digest:super:PASSWORD; can be repeated",
-                String.class,
-                value -> logins = value);
     }
 
     @Override
@@ -37,13 +27,13 @@ public final class EnsembleOptions extends SourceSystem {
 
     @Override
     public MigrationSource open(Location location, CommonOptions options) {
-        if (logins.stream().anyMatch(login -> login.indexOf(':') < 1)) {
+        if (logins.get().stream().anyMatch(login -> login.indexOf(':') < 1)) {
             throw CommandFailure.misused("--from-auth needs a scheme, such as digest:USER:PASSWORD");
         }
         if (!location.prefix().matches("(/[^/]+)*")) {
             throw CommandFailure.misused(
                     "--prefix must be the path of a node, such as /app; omit it for the whole tree");
         }
-        return new ZooKeeperSource(new Ensemble(location.address(), logins, options.timeout()), location);
+        return new ZooKeeperSource(new Ensemble(location.address(), logins.get(), options.timeout()), location);
     }
 }
