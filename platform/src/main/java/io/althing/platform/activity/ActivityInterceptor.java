@@ -18,18 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Times unary gRPC calls for [SlowRequests], and samples their keys for [HotKeys]. It never looks
 /// at values. Streams and calls that wait on purpose are not measured.
-public final class ActivityInterceptor implements ServerInterceptor {
-    private final GrpcMethodPolicy policy;
-    private final SlowRequests slow;
-    private final HotKeys hot;
-    private final InstantSource clock;
-
-    public ActivityInterceptor(GrpcMethodPolicy policy, SlowRequests slow, HotKeys hot, InstantSource clock) {
-        this.policy = policy;
-        this.slow = slow;
-        this.hot = hot;
-        this.clock = clock;
-    }
+public record ActivityInterceptor(GrpcMethodPolicy policy, SlowRequests slow, HotKeys hot, InstantSource clock)
+        implements ServerInterceptor {
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(

@@ -20,16 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// Refuses a gRPC call unless the caller has the access level that the method declares: a login, or
 /// the role root. It also ends an open stream when its caller loses that level. Permissions for
 /// individual keys are checked later, by the service or the store.
-public final class AccessInterceptor implements ServerInterceptor {
-    private final GrpcMethodPolicy policy;
-    private final Member member;
-    private final Revocations revocations;
-
-    public AccessInterceptor(GrpcMethodPolicy policy, Member member, Revocations revocations) {
-        this.revocations = revocations;
-        this.policy = policy;
-        this.member = member;
-    }
+public record AccessInterceptor(GrpcMethodPolicy policy, Member member, Revocations revocations)
+        implements ServerInterceptor {
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(

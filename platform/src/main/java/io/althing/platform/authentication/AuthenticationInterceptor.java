@@ -45,7 +45,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// While authentication is off, all callers are anonymous. This class does not check what a caller
 /// may do.
-public final class AuthenticationInterceptor implements ServerInterceptor {
+public record AuthenticationInterceptor(
+        GrpcMethodPolicy policy, Member member, ClientAuthentication authentication, InstantSource clock)
+        implements ServerInterceptor {
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
@@ -71,19 +73,6 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
     /// ignored on calls from outside the process.
     public static final Metadata.Key<String> FORWARDED_FOR =
             Metadata.Key.of("althing-forwarded-for", Metadata.ASCII_STRING_MARSHALLER);
-
-    private final GrpcMethodPolicy policy;
-    private final Member member;
-    private final ClientAuthentication authentication;
-    private final InstantSource clock;
-
-    public AuthenticationInterceptor(
-            GrpcMethodPolicy policy, Member member, ClientAuthentication authentication, InstantSource clock) {
-        this.policy = policy;
-        this.member = member;
-        this.authentication = authentication;
-        this.clock = clock;
-    }
 
     /// Returns the caller of the gRPC call that the current thread is handling. Call this directly
     /// in the handler, not in a later callback, which would see an anonymous caller.

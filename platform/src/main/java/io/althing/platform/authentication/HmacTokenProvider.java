@@ -23,21 +23,13 @@ import java.util.function.Supplier;
 /// Unlike etcd's simple tokens, these tokens need no memory and remain valid after restarts. Like
 /// etcd's JWTs, they are not extended by use. A token becomes invalid when the password changes,
 /// the user is deleted, or authentication is disabled.
-public final class HmacTokenProvider implements TokenProvider {
+public record HmacTokenProvider(Supplier<ClusterTime> clock, Duration life) implements TokenProvider {
     private static final String ALGORITHM = "HmacSHA256";
     private static final int SIGNATURE_BYTES = 32;
 
     /// The offset of the user's name in a token. The expiry and the generation of the password come
     /// before the name, and the signature follows it.
     private static final int NAME_AT = 2 * Long.BYTES;
-
-    private final Supplier<ClusterTime> clock;
-    private final Duration life;
-
-    public HmacTokenProvider(Supplier<ClusterTime> clock, Duration life) {
-        this.clock = clock;
-        this.life = life;
-    }
 
     @Override
     public String issue(AuthState authState, User user, long accessToken) {

@@ -10,15 +10,9 @@ import io.grpc.Status;
 
 /// Adds a trailer to the responses of a member that warms up or stops. The SDK then switches to
 /// another member if it can reach one. Other clients ignore the trailer.
-public final class AvoidHintInterceptor implements ServerInterceptor {
+public record AvoidHintInterceptor(Warmth warmth) implements ServerInterceptor {
     private static final Metadata.Key<String> AVOID =
             Metadata.Key.of("althing-avoid", Metadata.ASCII_STRING_MARSHALLER);
-
-    private final Warmth warmth;
-
-    public AvoidHintInterceptor(Warmth warmth) {
-        this.warmth = warmth;
-    }
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(

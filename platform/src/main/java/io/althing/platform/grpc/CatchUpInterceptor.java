@@ -18,17 +18,10 @@ import java.util.concurrent.CompletableFuture;
 /// clients have already seen. If no leader appears within the request timeout, the call fails.
 ///
 /// In a new cluster, calls also wait until the cluster accepts requests to state machine modules.
-public final class CatchUpInterceptor implements ServerInterceptor {
-    private final GrpcMethodPolicy policy;
-    private final Member member;
-    private final CompletableFuture<Void> modulesReady;
-
-    /// @param modulesReady completes when the cluster accepts requests to state machine modules
-    public CatchUpInterceptor(GrpcMethodPolicy policy, Member member, CompletableFuture<Void> modulesReady) {
-        this.policy = policy;
-        this.member = member;
-        this.modulesReady = modulesReady;
-    }
+///
+/// @param modulesReady completes when the cluster accepts requests to state machine modules
+public record CatchUpInterceptor(GrpcMethodPolicy policy, Member member, CompletableFuture<Void> modulesReady)
+        implements ServerInterceptor {
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(

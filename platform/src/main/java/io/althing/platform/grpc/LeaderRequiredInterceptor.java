@@ -12,15 +12,9 @@ import io.grpc.Status;
 /// member has had no leader for three election timeouts, it refuses such calls and ends their open
 /// streams. During a normal election, which is shorter, calls wait instead. In etcd they wait too,
 /// because its followers notice the loss later.
-public final class LeaderRequiredInterceptor implements ServerInterceptor {
+public record LeaderRequiredInterceptor(LeaderLossMonitor leaderLossMonitor) implements ServerInterceptor {
     private static final Metadata.Key<String> HAS_LEADER =
             Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
-
-    private final LeaderLossMonitor leaderLossMonitor;
-
-    public LeaderRequiredInterceptor(LeaderLossMonitor leaderLossMonitor) {
-        this.leaderLossMonitor = leaderLossMonitor;
-    }
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(

@@ -12,14 +12,7 @@ import io.grpc.Status;
 /// Refuses most calls while this member is a learner (a member without a vote), so that clients try
 /// another member. The [GrpcMethodPolicy] allows those that need no majority, such as status,
 /// serializable reads and snapshots.
-public final class LearnerInterceptor implements ServerInterceptor {
-    private final GrpcMethodPolicy policy;
-    private final Member member;
-
-    public LearnerInterceptor(GrpcMethodPolicy policy, Member member) {
-        this.policy = policy;
-        this.member = member;
-    }
+public record LearnerInterceptor(GrpcMethodPolicy policy, Member member) implements ServerInterceptor {
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(

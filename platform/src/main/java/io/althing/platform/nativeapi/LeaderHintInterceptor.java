@@ -17,14 +17,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The hint is also added to `FAILED_PRECONDITION`, with which a follower refuses a request that
 /// only the leader serves.
-final class LeaderHintInterceptor implements ServerInterceptor {
+record LeaderHintInterceptor(Member member) implements ServerInterceptor {
     static final Metadata.Key<String> LEADER = Metadata.Key.of("althing-leader", Metadata.ASCII_STRING_MARSHALLER);
-
-    private final Member member;
-
-    LeaderHintInterceptor(Member member) {
-        this.member = member;
-    }
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Gives each gRPC call a [ClientMeter], counts the call's bytes, and slows the call down if its
 /// user exceeds a limit. The server installs it in front of all services of all protocols.
-public final class UsageInterceptor implements ServerInterceptor {
+public record UsageInterceptor(UserMeters meters, ScheduledExecutorService timers) implements ServerInterceptor {
     private static final Context.Key<ServerCall<?, ?>> CALL = Context.key("althing-call");
 
     private static final Context.Key<ClientMeter> METER = Context.keyWithDefault("althing-meter", ClientMeter.NONE);
@@ -34,14 +34,6 @@ public final class UsageInterceptor implements ServerInterceptor {
     /// The header with which an in-process gateway identifies the connection of its own client.
     private static final Metadata.Key<String> FORWARDED =
             Metadata.Key.of("althing-forwarded-connection", Metadata.ASCII_STRING_MARSHALLER);
-
-    private final UserMeters meters;
-    private final ScheduledExecutorService timers;
-
-    public UsageInterceptor(UserMeters meters, ScheduledExecutorService timers) {
-        this.meters = meters;
-        this.timers = timers;
-    }
 
     /// Returns the meter of the call that the current thread handles.
     public static ClientMeter currentMeter() {

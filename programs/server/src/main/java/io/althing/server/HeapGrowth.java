@@ -19,22 +19,12 @@ import java.util.concurrent.TimeUnit;
 /// full collection, it enlarges the old generation until `MinHeapFreeRatio` percent are free. This
 /// class therefore raises that ratio and requests a full collection while the heap still holds
 /// little data. The new pages become resident only when they are used.
-final class HeapGrowth {
+record HeapGrowth(GarbageCollectorMXBean young, MemoryPoolMXBean old, ScheduledExecutorService timers) {
     private static final long OLD_BYTES = 256L << 20;
     private static final long CHECK_MILLIS = 1_000;
     /// The member counts as busy if it has this many young collections between two checks. An idle
     /// member has about one a minute.
     private static final int BUSY_COLLECTIONS_PER_CHECK = 3;
-
-    private final GarbageCollectorMXBean young;
-    private final MemoryPoolMXBean old;
-    private final ScheduledExecutorService timers;
-
-    private HeapGrowth(GarbageCollectorMXBean young, MemoryPoolMXBean old, ScheduledExecutorService timers) {
-        this.young = young;
-        this.old = old;
-        this.timers = timers;
-    }
 
     /// Starts watching for load. Does nothing unless the JVM uses the serial collector.
     static void start(ScheduledExecutorService timers) {

@@ -22,16 +22,10 @@ import java.util.concurrent.Future;
 
 /// Sends requests of many kinds during [AotTraining], so that the ahead-of-time cache contains the
 /// classes that they need.
-final class TrainingLoad {
+record TrainingLoad(Althing althing) {
     private static final int USERS = 8;
     private static final int ROUNDS = 20;
     private static final int VALUE_BYTES = 256;
-
-    private final Althing althing;
-
-    private TrainingLoad(Althing althing) {
-        this.althing = althing;
-    }
 
     static void run(List<String> addresses) throws MemberStartException {
         List<Althing> clients =

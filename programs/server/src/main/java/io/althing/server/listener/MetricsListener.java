@@ -16,14 +16,8 @@ import java.net.SocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /// A metrics port. It serves the monitoring pages over HTTP/1.1 and gives no access to the data.
-final class MetricsListener implements AutoCloseable {
+record MetricsListener(Channel channel) implements AutoCloseable {
     private static final int BODY_BYTES_MAX = 8 << 10;
-
-    private final Channel channel;
-
-    private MetricsListener(Channel channel) {
-        this.channel = channel;
-    }
 
     /// Opens the port.
     ///

@@ -31,28 +31,14 @@ import java.util.TreeMap;
 
 /// Writes the metrics that etcd has no equivalent for, such as queue lengths and the latency of
 /// each stage of a write. docs/reference/metrics.md explains each metric and how to react to it.
-public final class AlthingMetrics implements MetricsSource {
-    private final Member member;
-    private final NettyPeerNetwork network;
-    private final ConnectionLimits connectionLimits;
-    private final DiskSpaceMonitor.Volumes volumes;
-    private final List<PlaintextListener> plaintext;
-    private final int featureLevelMax;
-
-    public AlthingMetrics(
-            Member member,
-            NettyPeerNetwork network,
-            ConnectionLimits connectionLimits,
-            DiskSpaceMonitor.Volumes volumes,
-            List<PlaintextListener> plaintext,
-            int featureLevelMax) {
-        this.featureLevelMax = featureLevelMax;
-        this.member = member;
-        this.network = network;
-        this.connectionLimits = connectionLimits;
-        this.volumes = volumes;
-        this.plaintext = plaintext;
-    }
+public record AlthingMetrics(
+        Member member,
+        NettyPeerNetwork network,
+        ConnectionLimits connectionLimits,
+        DiskSpaceMonitor.Volumes volumes,
+        List<PlaintextListener> plaintext,
+        int featureLevelMax)
+        implements MetricsSource {
 
     @Override
     public void writeMetrics(PrometheusText out) {

@@ -15,7 +15,7 @@ import java.util.UUID;
 
 /// The built-in provider, with its resource `terraform_data` and its data source
 /// `terraform_remote_state`.
-final class TerraformData implements Provider {
+record TerraformData(RemoteStates states) implements Provider {
     private static final String TRIGGERS = "triggers_replace";
     private static final BlockSchema RESOURCE = new BlockSchema(
             0,
@@ -33,12 +33,6 @@ final class TerraformData implements Provider {
             new BlockSchema(0, Map.of(), Map.of()),
             Map.of("terraform_data", RESOURCE),
             Map.of("terraform_remote_state", RemoteStates.SCHEMA));
-
-    private final RemoteStates states;
-
-    TerraformData(RemoteStates states) {
-        this.states = states;
-    }
 
     @Override
     public ProviderSchema schema() {

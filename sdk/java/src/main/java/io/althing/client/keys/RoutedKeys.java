@@ -9,12 +9,7 @@ import io.althing.client.error.AlthingException;
 import io.althing.client.error.UnavailableException;
 
 /// Reads and commits sharded keys by routing each request to the cluster that owns the keys.
-final class RoutedKeys implements TransactedKeys {
-    private final ShardRouter router;
-
-    RoutedKeys(ShardRouter router) {
-        this.router = router;
-    }
+record RoutedKeys(ShardRouter router) implements TransactedKeys {
 
     @Override
     public boolean isSharded() {

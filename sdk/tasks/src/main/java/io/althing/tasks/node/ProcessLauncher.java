@@ -18,7 +18,10 @@ import java.util.concurrent.CompletableFuture;
 
 /// Starts each worker in its own JVM. A worker exits when its standard input closes, so it never
 /// outlives its node, even if the node is killed.
-public final class ProcessLauncher implements WorkerLauncher {
+///
+/// Creates a launcher. The class path of each worker is the job's code path followed by
+/// `runtimePath`.
+public record ProcessLauncher(List<String> runtimePath) implements WorkerLauncher {
     /// One class of each jar that a worker needs. `ClassPathsTest` checks that our code needs no
     /// other jar.
     private static final List<String> LIBRARIES = List.of(
@@ -30,14 +33,6 @@ public final class ProcessLauncher implements WorkerLauncher {
             "com.esotericsoftware.reflectasm.FieldAccess",
             "org.objenesis.Objenesis",
             "javax.xml.bind.DatatypeConverter");
-
-    private final List<String> runtimePath;
-
-    /// Creates a launcher. The class path of each worker is the job's code path followed by
-    /// `runtimePath`.
-    public ProcessLauncher(List<String> runtimePath) {
-        this.runtimePath = runtimePath;
-    }
 
     /// Splits a class path into its entries, and makes each entry absolute.
     public static List<String> entries(String classPath) {

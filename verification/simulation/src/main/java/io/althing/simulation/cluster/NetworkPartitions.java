@@ -7,14 +7,7 @@ import java.util.function.Consumer;
 
 /// Injects network partitions. Each method cuts links in addition to those that are already cut,
 /// and returns whether it cut any.
-public final class NetworkPartitions {
-    private final SimCluster cluster;
-    private final Consumer<String> news;
-
-    public NetworkPartitions(SimCluster cluster, Consumer<String> news) {
-        this.cluster = cluster;
-        this.news = news;
-    }
+public record NetworkPartitions(SimCluster cluster, Consumer<String> news) {
 
     boolean halves(long bits, boolean isBothWays) {
         List<MemberId> ones = new ArrayList<>();

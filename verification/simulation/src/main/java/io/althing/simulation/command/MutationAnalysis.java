@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// If a [RegressionScript] names the mutant, that script runs first. A mutant that names a test is
 /// skipped, because that test covers it and seeds may need minutes to find it.
-final class MutationAnalysis {
+record MutationAnalysis(PatchCompiler patchCompiler, List<RegressionScript> scripts, int threads, long seedsMax) {
     /// The outcome of the search for one mutant.
     ///
     /// @param seeds the number of seeds that were run, or 0 if the mutant was skipped
@@ -39,18 +39,6 @@ final class MutationAnalysis {
         String foundBy() {
             return script == null ? "seed " + seeds : script;
         }
-    }
-
-    private final PatchCompiler patchCompiler;
-    private final List<RegressionScript> scripts;
-    private final int threads;
-    private final long seedsMax;
-
-    MutationAnalysis(PatchCompiler patchCompiler, List<RegressionScript> scripts, int threads, long seedsMax) {
-        this.patchCompiler = patchCompiler;
-        this.scripts = scripts;
-        this.threads = threads;
-        this.seedsMax = seedsMax;
     }
 
     /// Analyzes all mutants whose name contains `part`, and returns the results in the order of the

@@ -12,14 +12,7 @@ import java.util.function.Consumer;
 
 /// Runs many seeds on several threads. Each thread loads its own copy of the classes, so the runs
 /// share no static state.
-public final class ParallelRunner {
-    private final PatchCompiler patchCompiler;
-    private final int threads;
-
-    public ParallelRunner(PatchCompiler patchCompiler, int threads) {
-        this.patchCompiler = patchCompiler;
-        this.threads = threads;
-    }
+public record ParallelRunner(PatchCompiler patchCompiler, int threads) {
 
     /// Runs `count` consecutive seeds, beginning with `from`, and returns their totals.
     ///

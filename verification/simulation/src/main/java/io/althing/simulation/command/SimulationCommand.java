@@ -18,23 +18,14 @@ import java.util.stream.LongStream;
 
 /// The command line `./althing sim`: runs one seed with a trace or many seeds in parallel, shrinks
 /// a failing script, and runs mutants.
-public final class SimulationCommand {
+///
+/// @param compilers creates a patch compiler, given the root of the source tree
+public record SimulationCommand(PrintStream out, Function<Path, PatchCompiler> compilers) {
     private static final int FAILED = 1;
     private static final int MISUSED = 2;
     private static final long MUTANT_SEEDS_MAX = 2_000;
     private static final int FAILURES_SHOWN_MAX = 10;
     private static final int FAILURE_CHARS_MAX = 1_500;
-
-    private final PrintStream out;
-    private final Function<Path, PatchCompiler> compilers;
-
-    /// Creates the command.
-    ///
-    /// @param compilers creates a patch compiler, given the root of the source tree
-    public SimulationCommand(PrintStream out, Function<Path, PatchCompiler> compilers) {
-        this.out = out;
-        this.compilers = compilers;
-    }
 
     /// Runs the command, and returns its exit status: 0 if all runs pass, 1 if a run fails or a
     /// mutant is not found, and 2 if the arguments are wrong or a file cannot be read or written.

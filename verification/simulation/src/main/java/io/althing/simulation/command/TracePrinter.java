@@ -5,23 +5,13 @@ import java.io.PrintStream;
 import java.util.Locale;
 
 /// Prints the events of a run, one per line: time, source, description.
-public final class TracePrinter implements TraceListener {
+public record TracePrinter(PrintStream out, boolean withMessages, boolean isColoured) implements TraceListener {
     private static final String RED = "\u001b[31m";
     private static final String GREEN = "\u001b[32m";
     private static final String BOLD_GREEN = "\u001b[1;32m";
     private static final String CYAN = "\u001b[36m";
     private static final String DIM = "\u001b[2m";
     private static final String END = "\u001b[0m";
-
-    private final PrintStream out;
-    private final boolean withMessages;
-    private final boolean isColoured;
-
-    public TracePrinter(PrintStream out, boolean withMessages, boolean isColoured) {
-        this.out = out;
-        this.withMessages = withMessages;
-        this.isColoured = isColoured;
-    }
 
     @Override
     public void onEvent(long atNanos, TraceKind traceKind, String who, String what) {

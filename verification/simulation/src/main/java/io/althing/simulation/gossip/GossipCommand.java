@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 
 /// The command line `./althing sim gossip [AGENTS ...]`: measures joins, failures, load and false
 /// positives of simulated agents, and prints them beside the formulas of SWIM and memberlist.
-public final class GossipCommand {
+public record GossipCommand(PrintStream out) {
     private static final int MISUSED = 2;
     private static final double SECOND = 1e9;
     private static final List<Integer> SIZES = List.of(100, 1_000, 10_000);
@@ -17,12 +17,6 @@ public final class GossipCommand {
 
     /// The options of plain SWIM, with the improvements of Lifeguard turned off.
     private static final GossipOptions SWIM = withLifeguard(1, 1);
-
-    private final PrintStream out;
-
-    public GossipCommand(PrintStream out) {
-        this.out = out;
-    }
 
     private static GossipOptions withLifeguard(int localHealthMax, int suspicionMaxMultiplier) {
         GossipOptions lan = GossipOptions.LAN;

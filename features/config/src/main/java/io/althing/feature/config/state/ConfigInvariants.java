@@ -17,12 +17,7 @@ import io.althing.platform.state.Row;
 import io.althing.store.module.KeyspaceView;
 
 /// Checks that the tables of the configuration are consistent with each other.
-final class ConfigInvariants {
-    private final KeyspaceView keys;
-
-    ConfigInvariants(KeyspaceView keys) {
-        this.keys = keys;
-    }
+record ConfigInvariants(KeyspaceView keys) {
 
     void check() {
         CURRENT.all().scan(keys).forEach(row -> checkCurrent(row.key(), row.value()));

@@ -29,12 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// To implement a blocking query, read the data and call the matching `revisionOf...` method on the
 /// same view. Then watch the range that the matching `changesOf...` method returns, starting at the
 /// next revision.
-public final class ConsulView {
-    private final KeyspaceView keys;
-
-    public ConsulView(KeyspaceView keys) {
-        this.keys = keys;
-    }
+public record ConsulView(KeyspaceView keys) {
 
     /// Returns the name under which permissions refer to a key, `key/KEY`. For a prefix of keys,
     /// the result is the common prefix of their names.

@@ -15,19 +15,13 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /// Writes keys and their locks. Its methods return the written entry without its value.
-final class KvWriter {
+record KvWriter(Workspace keys) {
     /// The maximum number of folders whose latest deletion is recorded. Deletions are recorded by
     /// folder so that they do not raise the index of blocking queries on other folders. At the
     /// limit, one row for all folders replaces the recorded rows.
     static final int DELETION_FOLDERS_MAX = 1_000;
 
     private static final long DAY_MILLIS = 86_400_000;
-
-    private final Workspace keys;
-
-    KvWriter(Workspace keys) {
-        this.keys = keys;
-    }
 
     /// Writes the key regardless of its lock, because locks are advisory. A locked key stays locked
     /// by the same session.

@@ -23,12 +23,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the state of resources, sessions and counters.
-public final class CoordinationQueries {
-    private final KeyspaceView keys;
-
-    public CoordinationQueries(KeyspaceView keys) {
-        this.keys = keys;
-    }
+public record CoordinationQueries(KeyspaceView keys) {
 
     /// An owner that holds a resource.
     ///

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /// Gives a new pod the priority of its PriorityClass, or of the class that is the global default.
-public final class PodPriorities implements Admission {
+public record PodPriorities(LocalObjects objects) implements Admission {
     private static final ApiResource CLASSES =
             new ApiResource("scheduling.k8s.io", "v1", "priorityclasses", "PriorityClass", false);
 
@@ -25,12 +25,6 @@ public final class PodPriorities implements Admission {
     /// use them without creating them.
     private static final Map<String, Long> SYSTEM =
             Map.of("system-cluster-critical", 2_000_000_000L, "system-node-critical", 2_000_001_000L);
-
-    private final LocalObjects objects;
-
-    public PodPriorities(LocalObjects objects) {
-        this.objects = objects;
-    }
 
     @Override
     public CompletionStage<ObjectNode> mutate(ObjectWrite write, ObjectNode object) {

@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Reports the changes of all objects in this member's state, each with the version that it
 /// replaced.
-final class ObjectFeed implements ChangeFeed.Listener {
+record ObjectFeed(ControllerContext platform, ObjectCache cache, CachedWrites writes, Listener listener)
+        implements ChangeFeed.Listener {
     interface Listener {
         void changed(ObjectKey key, @Nullable ObjectNode old, @Nullable ObjectNode current);
 
@@ -43,18 +44,6 @@ final class ObjectFeed implements ChangeFeed.Listener {
 
     private static final ObjectReader VALUES =
             ObjectJson.MAPPER.reader().without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
-
-    private final ControllerContext platform;
-    private final ObjectCache cache;
-    private final CachedWrites writes;
-    private final Listener listener;
-
-    ObjectFeed(ControllerContext platform, ObjectCache cache, CachedWrites writes, Listener listener) {
-        this.platform = platform;
-        this.cache = cache;
-        this.writes = writes;
-        this.listener = listener;
-    }
 
     void start() {
         platform.follow(ObjectState.MACHINE, ObjectTables.OBJECTS.all().range(), restart() + 1, this);

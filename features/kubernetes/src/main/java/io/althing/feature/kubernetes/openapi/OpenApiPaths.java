@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /// Generates the `paths` section of an OpenAPI document. Clients read from it which kind a resource
 /// has, which patch types it accepts, and that the server validates fields.
-final class OpenApiPaths {
+record OpenApiPaths(ObjectNode paths, Resource resource, boolean isV3) {
     private static final List<String> WRITE_OPTIONS = List.of("dryRun", "fieldManager", "fieldValidation");
     private static final List<String> LIST_OPTIONS = List.of(
             "allowWatchBookmarks",
@@ -26,16 +26,6 @@ final class OpenApiPaths {
             "watch");
     private static final List<String> DELETE_OPTIONS = List.of("dryRun", "gracePeriodSeconds", "propagationPolicy");
     private static final String JSON = "application/json";
-
-    private final ObjectNode paths;
-    private final Resource resource;
-    private final boolean isV3;
-
-    private OpenApiPaths(ObjectNode paths, Resource resource, boolean isV3) {
-        this.paths = paths;
-        this.resource = resource;
-        this.isV3 = isV3;
-    }
 
     /// Returns the path prefix of a type's group version, such as `api/v1` or `apis/apps/v1`.
     static String prefix(ApiResource type) {

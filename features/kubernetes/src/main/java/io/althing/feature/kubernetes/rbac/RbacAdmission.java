@@ -16,12 +16,7 @@ import java.util.stream.Stream;
 
 /// Performs the permission checks that need the written object. A user can grant only permissions
 /// that the user holds. An update or a patch that creates an object also needs the verb `create`.
-public final class RbacAdmission implements Admission {
-    private final Authorization authorization;
-
-    public RbacAdmission(Authorization authorization) {
-        this.authorization = authorization;
-    }
+public record RbacAdmission(Authorization authorization) implements Admission {
 
     @Override
     public CompletionStage<?> validate(ObjectWrite write, ObjectNode object) {

@@ -18,16 +18,8 @@ import java.util.concurrent.CompletionStage;
 
 /// The admission check that calls webhooks. Mutating webhooks are called one after another, and
 /// validating webhooks in parallel.
-public final class WebhookAdmission implements Admission {
-    private final WebhookClient client;
-    private final LocalObjects objects;
-    private final IgnoredFailures ignored;
-
-    public WebhookAdmission(WebhookClient client, LocalObjects objects, IgnoredFailures ignored) {
-        this.client = client;
-        this.objects = objects;
-        this.ignored = ignored;
-    }
+public record WebhookAdmission(WebhookClient client, LocalObjects objects, IgnoredFailures ignored)
+        implements Admission {
 
     @Override
     public CompletionStage<ObjectNode> mutate(ObjectWrite write, ObjectNode object) {

@@ -14,7 +14,7 @@ import io.althing.store.module.Workspace;
 /// Decides which filter a group uses for a topic. A group permanently skips the messages that its
 /// filter rejects, so a consumer must not replace the filter of other active consumers with a
 /// narrower filter.
-final class GroupFilters {
+record GroupFilters(Workspace keys) {
     /// How long a filter counts as in use after its consumers were last seen. Consumers pause
     /// between requests, and reconnect after failures.
     private static final long KEPT_MILLIS = 30_000;
@@ -22,12 +22,6 @@ final class GroupFilters {
     /// The precision of the time of last use. Updating that time only this often saves a write for
     /// most requests.
     private static final long PRECISION_MILLIS = 2_000;
-
-    private final Workspace keys;
-
-    GroupFilters(Workspace keys) {
-        this.keys = keys;
-    }
 
     /// Applies the filter of a request to the subscription, and returns the updated subscription. A
     /// wider filter takes effect at once. Refuses a filter that is not valid, or that rejects

@@ -23,17 +23,11 @@ import java.util.List;
 /// message an id, and a row for each would slow down all their messages. Instead, the hashes of ids
 /// collect in the row of the queue, which each append rewrites anyway. They become a row of their
 /// own when they fill a block.
-final class MessageIndex {
+record MessageIndex(Workspace keys) {
     private static final int BLOCK_MESSAGES = 64;
 
     /// The number of rows after which one call of [#delete] stops.
     private static final int DELETED_MAX = 1_000;
-
-    private final Workspace keys;
-
-    MessageIndex(Workspace keys) {
-        this.keys = keys;
-    }
 
     /// Returns the FNV-1a hash of a text. The result is stored, so this function must never change.
     static long hash(String text) {

@@ -21,7 +21,7 @@ import java.util.List;
 ///
 /// For example, if all 300 instances of a service expire, 100 are lost at once, and then 30 each
 /// minute.
-final class ExpiryBrake {
+record ExpiryBrake(Workspace keys) {
     /// The placeholder for the name of a check in [Overdue] when the lease of the instance's owner
     /// has expired.
     static final String OWNER = "";
@@ -34,12 +34,6 @@ final class ExpiryBrake {
     /// The maximum number of overdue instances that a service loses in each further window. It is
     /// limited because all these instances are removed in one revision.
     private static final int LATER_LOSSES_MAX = 1_000;
-
-    private final Workspace keys;
-
-    ExpiryBrake(Workspace keys) {
-        this.keys = keys;
-    }
 
     /// The losses of one service in the current window.
     ///

@@ -15,15 +15,9 @@ import java.time.Duration;
 ///
 /// The number of failures is stored in a row that is attached to a lease, which ends with the
 /// window.
-final class FlapDamping {
+record FlapDamping(Workspace keys) {
     static final int FAILURES_MAX = 5;
     static final Duration WINDOW = Duration.ofMinutes(1);
-
-    private final Workspace keys;
-
-    FlapDamping(Workspace keys) {
-        this.keys = keys;
-    }
 
     static boolean isFlapping(CheckId id, KeyspaceView keys) {
         Integer failures = FAILURES.get(keys, id);

@@ -21,16 +21,8 @@ import java.util.function.Consumer;
 
 /// Updates the registry when a lease ends. The lease belongs to an owner of instances, or is one of
 /// the registry's own timers.
-final class LeaseEnds {
+record LeaseEnds(Workspace keys, RecordChanges changes) {
     private static final String NOTHING_REPORTED = "nothing was reported in time";
-
-    private final Workspace keys;
-    private final RecordChanges changes;
-
-    LeaseEnds(Workspace keys, RecordChanges changes) {
-        this.keys = keys;
-        this.changes = changes;
-    }
 
     /// Ends the leases that are linked to a check that has become critical, or to a check or node
     /// that was removed.

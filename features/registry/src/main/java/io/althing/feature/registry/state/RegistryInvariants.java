@@ -34,16 +34,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Checks that the rows of the registry are consistent with each other. Tests use it.
-final class RegistryInvariants {
-    private final KeyspaceView keys;
-    private final boolean hasTimers;
-
-    /// @param hasTimers whether checks have timers; false for the copy of another cluster's
-    ///     registry
-    RegistryInvariants(KeyspaceView keys, boolean hasTimers) {
-        this.keys = keys;
-        this.hasTimers = hasTimers;
-    }
+///
+/// @param hasTimers whether checks have timers; false for the copy of another cluster's
+///     registry
+record RegistryInvariants(KeyspaceView keys, boolean hasTimers) {
 
     void check() {
         for (Table<?, ?> table : RegistryModule.MACHINE.tables()) {

@@ -59,13 +59,7 @@ import org.jspecify.annotations.Nullable;
 /// To wait for a change, read the data and call the matching `revisionOf...` method on the same
 /// view. Then watch the range that the matching `changesOf...` method returns, starting at the next
 /// revision.
-public final class RegistryView {
-
-    private final KeyspaceView keys;
-
-    public RegistryView(KeyspaceView keys) {
-        this.keys = keys;
-    }
+public record RegistryView(KeyspaceView keys) {
 
     /// Returns the revision of this state.
     public long revision() {

@@ -13,19 +13,9 @@ import io.althing.store.module.Workspace;
 
 /// Applies the outcomes of calls to the transaction log, and executes the operator's commands to
 /// retry or resolve a call.
-final class CallReports {
+record CallReports(Workspace keys, TransactionLog log, BranchScheduler scheduler) {
     /// The maximum number of calls that one retry command makes due.
     private static final int RETRIES_MAX = 100;
-
-    private final Workspace keys;
-    private final TransactionLog log;
-    private final BranchScheduler scheduler;
-
-    CallReports(Workspace keys, TransactionLog log, BranchScheduler scheduler) {
-        this.keys = keys;
-        this.log = log;
-        this.scheduler = scheduler;
-    }
 
     /// Applies the outcome of a call. A report that no longer matches the state is ignored. That
     /// happens if both the old and the new leader have made the call, or if a decision came in

@@ -13,20 +13,12 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Assembles a [DueCall] from the rows of its transaction and its branch.
-final class DueCallReader {
+record DueCallReader(TransactionReader reader, CallKey key) {
     /// The maximum number of earlier steps whose results a call receives. A limit is needed because
     /// a saga can have 1,000 steps.
     private static final int RESULTS_MAX = 100;
 
     private static final int RESULT_BYTES_MAX = 1 << 20;
-
-    private final TransactionReader reader;
-    private final CallKey key;
-
-    DueCallReader(TransactionReader reader, CallKey key) {
-        this.reader = reader;
-        this.key = key;
-    }
 
     /// Returns the call, or null if it must not be made. An example is the forward call of a saga
     /// that is being rolled back, whose branch has not been updated yet.

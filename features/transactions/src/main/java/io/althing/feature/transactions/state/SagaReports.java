@@ -10,14 +10,7 @@ import io.althing.feature.transactions.state.model.TryState;
 ///
 /// The saga's single branch has [TryState#UNKNOWN] until the engine's first report. A rollback in
 /// that state was caused by the timeout, and the engine may still answer it by going forward.
-final class SagaReports {
-    private final TransactionLog log;
-    private final BranchScheduler scheduler;
-
-    SagaReports(TransactionLog log, BranchScheduler scheduler) {
-        this.log = log;
-        this.scheduler = scheduler;
-    }
+record SagaReports(TransactionLog log, BranchScheduler scheduler) {
 
     void report(TransactionEntry transaction, TransactionState state, String reason) {
         if (!transaction.isSeataSaga()) {

@@ -21,17 +21,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the tree in one state of the store. Does not check ACLs: see [AclCheck].
-public final class ZnodeTree {
+public record ZnodeTree(KeyspaceView keys) {
     /// One page of the list of sessions.
     ///
     /// @param token the token that requests the next page; empty on the last page
     public record SessionPage(List<ZooKeeperSession> sessions, String token) {}
-
-    private final KeyspaceView keys;
-
-    public ZnodeTree(KeyspaceView keys) {
-        this.keys = keys;
-    }
 
     /// Returns the zxid of the latest change of the tree, or 0 if there was none.
     public long zxid() {

@@ -13,20 +13,15 @@ import java.time.Instant;
 import java.util.Base64;
 
 /// Decodes the MessagePack values in a Consul snapshot into JSON.
-final class MessagePack {
+///
+/// Creates a decoder. On damaged input, its methods throw a [java.nio.BufferUnderflowException]
+/// or an [IllegalArgumentException].
+record MessagePack(ByteBuffer in) {
     private static final int DEPTH_MAX = 64;
 
     /// The offset between Go's binary time format, which counts seconds from the year 1, and Unix
     /// time.
     private static final long SECONDS_BEFORE_1970 = 62_135_596_800L;
-
-    private final ByteBuffer in;
-
-    /// Creates a decoder. On damaged input, its methods throw a [java.nio.BufferUnderflowException]
-    /// or an [IllegalArgumentException].
-    MessagePack(ByteBuffer in) {
-        this.in = in;
-    }
 
     JsonNode next() {
         return value("", 0);

@@ -24,7 +24,11 @@ import org.apache.zookeeper.txn.TxnHeader;
 /// Reads the tree from the data directory of a ZooKeeper server, using ZooKeeper's own classes. It
 /// loads the newest valid snapshot and replays the transactions after it, without writing to the
 /// directory. The tree must fit into memory, as it does in ZooKeeper.
-final class ZooKeeperDataDirectory {
+///
+/// Wraps a tree that has been loaded.
+///
+/// @param zxid the id of the last transaction in the tree
+record ZooKeeperDataDirectory(Path directory, DataTree tree, long zxid) {
     /// The subfolder of a data directory in which ZooKeeper keeps its files. Its name is the
     /// version of the file format.
     private static final String FILES = "version-2";
@@ -37,19 +41,6 @@ final class ZooKeeperDataDirectory {
         // In a snapshot, this zxid follows the digest. With the digest disabled, ZooKeeper would misread the digest
         // as the zxid and report the snapshot as damaged. The tree itself has its own checksum.
         System.setProperty("zookeeper.serializeLastProcessedZxid.enabled", "false");
-    }
-
-    private final Path directory;
-    private final DataTree tree;
-    private final long zxid;
-
-    /// Wraps a tree that has been loaded.
-    ///
-    /// @param zxid the id of the last transaction in the tree
-    private ZooKeeperDataDirectory(Path directory, DataTree tree, long zxid) {
-        this.directory = directory;
-        this.tree = tree;
-        this.zxid = zxid;
     }
 
     /// Loads the tree from the files of a ZooKeeper server.

@@ -22,18 +22,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /// The routes through which applications read their released configuration.
-public final class ConfigRoutes {
-    private final ConfigAccess access;
-    private final AccessKeys accessKeys;
-    private final Namespaces namespaces;
-    private final SentReleases sentReleases;
-
-    public ConfigRoutes(ConfigAccess access, AccessKeys accessKeys, Namespaces namespaces, SentReleases sentReleases) {
-        this.access = access;
-        this.sentReleases = sentReleases;
-        this.accessKeys = accessKeys;
-        this.namespaces = namespaces;
-    }
+public record ConfigRoutes(
+        ConfigAccess access, AccessKeys accessKeys, Namespaces namespaces, SentReleases sentReleases) {
 
     public List<ApolloRoute> all() {
         return List.of(

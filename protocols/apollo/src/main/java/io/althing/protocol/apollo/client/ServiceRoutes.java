@@ -16,28 +16,19 @@ import java.util.concurrent.TimeUnit;
 
 /// The routes that list the addresses of the members and report health. Apollo calls this its meta
 /// service.
-public final class ServiceRoutes {
+///
+/// @param scheme `http` or `https`, whichever clients use to connect
+/// @param addresses the addresses of all members; empty if all members listen on the port that
+///     the client used
+public record ServiceRoutes(Member member, String scheme, List<Address> addresses) {
     /// How long to wait for the leader's report of live members. Clients time out after one second.
     private static final long HEALTH_MILLIS_MAX = 500;
-
-    private final Member member;
-    private final String scheme;
-    private final List<Address> addresses;
 
     /// The address at which clients reach a member.
     ///
     /// @param member the member's name, or an empty string for an address that is always listed
     /// @param host the host and port
     public record Address(String member, String host) {}
-
-    /// @param scheme `http` or `https`, whichever clients use to connect
-    /// @param addresses the addresses of all members; empty if all members listen on the port that
-    ///     the client used
-    public ServiceRoutes(Member member, String scheme, List<Address> addresses) {
-        this.member = member;
-        this.scheme = scheme;
-        this.addresses = addresses;
-    }
 
     public List<ApolloRoute> all() {
         return List.of(

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The routes that read and edit single items in the draft of a namespace. Clients receive the
 /// changes with the next release.
-final class ItemRoutes {
+record ItemRoutes(OpenApi api, DraftEditor drafts) {
     private static final String ITEM = "/items/{}";
 
     /// The path for Base64-encoded keys, which is used for keys with characters that a path cannot
@@ -41,14 +41,6 @@ final class ItemRoutes {
                     .map(item -> new Item(item.getKey(), item.getValue(), 0))
                     .toList();
         }
-    }
-
-    private final OpenApi api;
-    private final DraftEditor drafts;
-
-    ItemRoutes(OpenApi api, DraftEditor drafts) {
-        this.api = api;
-        this.drafts = drafts;
     }
 
     List<ApolloRoute> all() {

@@ -30,19 +30,11 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /// Handles the writes of `/v1/acl`. Every write is recorded in the audit log.
-final class AclWrites {
+record AclWrites(ApiCall call, Caller caller) {
     private static final KeyRange PERMISSION = KeyRange.single(Bytes.utf8(AclRule.ACL));
-
-    private final ApiCall call;
-    private final Caller caller;
 
     AclWrites(ApiCall call) {
         this(call, call.caller());
-    }
-
-    private AclWrites(ApiCall call, Caller caller) {
-        this.call = call;
-        this.caller = caller;
     }
 
     /// Creates the first management token.

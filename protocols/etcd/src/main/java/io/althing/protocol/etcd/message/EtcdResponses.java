@@ -13,12 +13,7 @@ import io.etcd.jetcd.api.TxnResponse;
 import java.util.List;
 
 /// Converts results to etcd's responses.
-public final class EtcdResponses {
-    private final Member member;
-
-    public EtcdResponses(Member member) {
-        this.member = member;
-    }
+public record EtcdResponses(Member member) {
 
     /// Returns a full header, with this member's ids and term.
     public ResponseHeader header(long revision) {

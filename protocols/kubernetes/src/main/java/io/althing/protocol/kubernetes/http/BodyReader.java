@@ -15,19 +15,13 @@ import java.util.function.Supplier;
 
 /// Parses the bodies of requests. Large bodies are parsed on a queue that serves users in turn.
 /// Thread-safe.
-public final class BodyReader {
+public record BodyReader(ReadQueue queue) {
     /// The number of copies of an object's tree that a write holds at once. It is used to estimate
     /// the memory of a request.
     public static final int COPIES = 3;
 
     private static final int SMALL_BYTES = 16 << 10;
     private static final String PROTOBUF = "application/vnd.kubernetes.protobuf";
-
-    private final ReadQueue queue;
-
-    public BodyReader(ReadQueue queue) {
-        this.queue = queue;
-    }
 
     /// Returns the media type of the body, without parameters. As in Kubernetes, the default is
     /// JSON.

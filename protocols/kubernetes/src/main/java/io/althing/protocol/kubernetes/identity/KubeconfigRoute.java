@@ -24,16 +24,8 @@ import java.util.Objects;
 
 /// The HTTP route from which `ctl kubeconfig` gets the Kubernetes port, the certificate and a
 /// token. It is served on the normal client port, which `ctl` already trusts.
-public final class KubeconfigRoute {
+public record KubeconfigRoute(ProtocolContext context, SignedTokens tokens) {
     private static final long LIFE_SECONDS_DEFAULT = 30 * 24 * 3600;
-
-    private final ProtocolContext context;
-    private final SignedTokens tokens;
-
-    public KubeconfigRoute(ProtocolContext context, SignedTokens tokens) {
-        this.context = context;
-        this.tokens = tokens;
-    }
 
     public HttpRoute route() {
         var callers = new TokenCallers(context.member(), context.authentication("kubernetes"));

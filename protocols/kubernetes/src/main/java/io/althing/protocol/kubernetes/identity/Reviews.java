@@ -28,7 +28,8 @@ import java.util.function.Function;
 
 /// Serves the review kinds, such as TokenReview and SubjectAccessReview, and issues the tokens of
 /// service accounts. Creating a review returns an answer, and stores nothing.
-public final class Reviews {
+public record Reviews(
+        ObjectApis apis, Authorization authorization, RequestUsers users, SignedTokens tokens, BodyReader bodies) {
     private static final String AUTHENTICATION = "authentication.k8s.io";
     private static final String AUTHORIZATION = "authorization.k8s.io";
     private static final long LIFE_SECONDS_MIN = 600;
@@ -38,21 +39,6 @@ public final class Reviews {
     /// Computes the `status` of a review from its `spec`.
     private interface Answer {
         ObjectNode to(KubernetesCall call, ResourcePath path, ObjectNode spec);
-    }
-
-    private final ObjectApis apis;
-    private final Authorization authorization;
-    private final RequestUsers users;
-    private final SignedTokens tokens;
-    private final BodyReader bodies;
-
-    public Reviews(
-            ObjectApis apis, Authorization authorization, RequestUsers users, SignedTokens tokens, BodyReader bodies) {
-        this.apis = apis;
-        this.authorization = authorization;
-        this.users = users;
-        this.tokens = tokens;
-        this.bodies = bodies;
     }
 
     public List<ResourceHandler> handlers() {

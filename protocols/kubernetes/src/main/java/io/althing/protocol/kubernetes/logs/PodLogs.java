@@ -26,16 +26,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /// Serves `kubectl logs`.
-public final class PodLogs {
+public record PodLogs(ProtocolContext context, Authorization authorization) {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
-
-    private final ProtocolContext context;
-    private final Authorization authorization;
-
-    public PodLogs(ProtocolContext context, Authorization authorization) {
-        this.context = context;
-        this.authorization = authorization;
-    }
 
     public ResourceHandler handler() {
         return new ResourceHandler(PODS, "log", PODS, List.of("get"), this::serve);

@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 
 /// Identifies the user behind a gRPC request, from the signature of the request or from the
 /// certificate of the connection.
-public final class RocketMqAuthenticator {
+public record RocketMqAuthenticator(Member member, ClientAuthentication authentication, InstantSource clock) {
     /// The access rule of all gRPC methods. Each method enforces it by calling [#current].
     public static final RouteAccess ACCESS = RouteAccess.USER;
 
@@ -33,16 +33,6 @@ public final class RocketMqAuthenticator {
     /// How far the signed time may differ from the cluster's time. It is this large because clients
     /// sign their local time as if it were UTC.
     private static final Duration SKEW_MAX = Duration.ofHours(15);
-
-    private final Member member;
-    private final ClientAuthentication authentication;
-    private final InstantSource clock;
-
-    public RocketMqAuthenticator(Member member, ClientAuthentication authentication, InstantSource clock) {
-        this.authentication = authentication;
-        this.member = member;
-        this.clock = clock;
-    }
 
     /// Returns the interceptor that must be installed on every service that calls [#current].
     public static ServerInterceptor interceptor() {

@@ -30,20 +30,12 @@ import java.util.concurrent.CompletableFuture;
 
 /// Handles the requests about messages that a consumer has received: acknowledge them, extend their
 /// invisibility, return them for a retry, or turn them into dead letters.
-public final class DeliveryRequests {
+public record DeliveryRequests(MessagingAccess access, ClientSessions sessions) {
     /// The status for an expired receipt handle. The message includes the name of the code, because
     /// applications search for it.
     private static final Status EXPIRED = Statuses.of(
             Code.INVALID_RECEIPT_HANDLE,
             Code.INVALID_RECEIPT_HANDLE + ": the receipt handle has expired, so the message will be delivered again");
-
-    private final MessagingAccess access;
-    private final ClientSessions sessions;
-
-    public DeliveryRequests(MessagingAccess access, ClientSessions sessions) {
-        this.access = access;
-        this.sessions = sessions;
-    }
 
     private static Handle handle(String text) {
         try {

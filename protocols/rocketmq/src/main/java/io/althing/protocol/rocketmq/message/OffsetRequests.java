@@ -20,14 +20,7 @@ import java.util.concurrent.CompletableFuture;
 
 /// Handles the requests that read and set the offsets of consumer groups, and that look up offsets
 /// in a queue.
-public final class OffsetRequests {
-    private final MessagingAccess access;
-    private final ServerSettings settings;
-
-    public OffsetRequests(MessagingAccess access, ServerSettings settings) {
-        this.access = access;
-        this.settings = settings;
-    }
+public record OffsetRequests(MessagingAccess access, ServerSettings settings) {
 
     public CompletableFuture<UpdateOffsetResponse> update(ClientCall client, UpdateOffsetRequest request) {
         String group = ResourceNames.group(request.getGroup());

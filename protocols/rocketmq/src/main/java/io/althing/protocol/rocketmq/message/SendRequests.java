@@ -41,20 +41,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Handles the requests of producers: send messages, commit or roll back transactional messages,
 /// and recall delayed messages.
-public final class SendRequests {
+public record SendRequests(MessagingAccess access, ClientSessions sessions, Supplier<ClockStatus> clock) {
     /// The time after which the server asks the producer about an undecided transactional message,
     /// unless the message specifies another time.
     private static final long CHECK_AFTER_MILLIS = 6_000;
-
-    private final MessagingAccess access;
-    private final ClientSessions sessions;
-    private final Supplier<ClockStatus> clock;
-
-    public SendRequests(MessagingAccess access, ClientSessions sessions, Supplier<ClockStatus> clock) {
-        this.access = access;
-        this.sessions = sessions;
-        this.clock = clock;
-    }
 
     public CompletableFuture<SendMessageResponse> send(
             ClientCall client, @Nullable SocketAddress address, SendMessageRequest request) {

@@ -30,18 +30,11 @@ import java.util.stream.IntStream;
 
 /// Answers the route and assignment queries of gRPC clients. Every member serves all topics, so a
 /// route simply names the addresses that the client already uses.
-public final class TopicRoutes {
+///
+/// @param createsTopics whether a missing topic is created when a client asks for its route
+public record TopicRoutes(MessagingAccess access, boolean createsTopics) {
     /// The queue id in an assignment, which means that the server chooses the queues.
     private static final int ANY_QUEUE = -1;
-
-    private final MessagingAccess access;
-    private final boolean createsTopics;
-
-    /// @param createsTopics whether a missing topic is created when a client asks for its route
-    public TopicRoutes(MessagingAccess access, boolean createsTopics) {
-        this.access = access;
-        this.createsTopics = createsTopics;
-    }
 
     public CompletableFuture<QueryRouteResponse> route(ClientCall client, QueryRouteRequest request) {
         checkEndpoints(request.getEndpoints());

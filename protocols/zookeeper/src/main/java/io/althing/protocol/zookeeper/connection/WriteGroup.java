@@ -17,19 +17,9 @@ import java.util.List;
 /// A batch of writes from one connection. Either all writes are replicated, in order, or none is.
 /// The next batch is sent only afterwards, so a failure never leaves a gap in the writes of a
 /// session. Each write is still a separate change, which may be rejected on its own.
-final class WriteGroup {
-    private final List<Request> requests;
-
-    /// One command for each valid request, in order.
-    private final List<Command> commands;
-
-    private final List<Boolean> isValid;
-
-    private WriteGroup(List<Request> requests, List<Command> commands, List<Boolean> isValid) {
-        this.requests = requests;
-        this.commands = commands;
-        this.isValid = isValid;
-    }
+///
+/// @param commands one command for each valid request, in order
+record WriteGroup(List<Request> requests, List<Command> commands, List<Boolean> isValid) {
 
     static WriteGroup of(List<Request> requests, SessionAttachment session, Credentials credentials) {
         var commands = new ArrayList<Command>(requests.size());
@@ -44,10 +34,6 @@ final class WriteGroup {
             }
         }
         return new WriteGroup(requests, commands, isValid);
-    }
-
-    List<Command> commands() {
-        return commands;
     }
 
     /// Receives the response to each request, in order.

@@ -13,18 +13,12 @@ import java.util.Objects;
 
 /// Reports the sizes of topics and the backlogs of consumer groups as metrics. All members that are
 /// up to date report the same values.
-final class MessagingMetrics implements MetricsSource {
+record MessagingMetrics(MessagingAccess access) implements MetricsSource {
     /// The maximum numbers of topics and groups that are reported, which limit the number of series
     /// in the monitoring system.
     private static final int TOPICS_MAX = 200;
 
     private static final int GROUPS_MAX = 500;
-
-    private final MessagingAccess access;
-
-    MessagingMetrics(MessagingAccess access) {
-        this.access = access;
-    }
 
     /// The size of one topic.
     ///

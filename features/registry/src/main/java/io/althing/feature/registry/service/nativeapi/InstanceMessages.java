@@ -21,7 +21,10 @@ import java.util.TreeMap;
 import java.util.function.LongUnaryOperator;
 
 /// Converts between the registry's records and their gRPC messages.
-final class InstanceMessages {
+///
+/// @param ageMillis returns the age of a revision in milliseconds, as far as this member knows
+///     it
+record InstanceMessages(LongUnaryOperator ageMillis) {
     private static final Mapping<InstanceState, io.althing.api.v1.InstanceState> STATE =
             Mapping.of(InstanceState.class, io.althing.api.v1.InstanceState.class);
     private static final Mapping<Health, InstanceHealth> HEALTH = Mapping.of(Health.class, InstanceHealth.class);
@@ -32,14 +35,6 @@ final class InstanceMessages {
     private static final int WEIGHT_MAX = 65_535;
     private static final long INTERVAL_MIN_MILLIS = 1_000;
     private static final long INTERVAL_MILLIS = 10_000;
-
-    private final LongUnaryOperator ageMillis;
-
-    /// @param ageMillis returns the age of a revision in milliseconds, as far as this member knows
-    ///     it
-    InstanceMessages(LongUnaryOperator ageMillis) {
-        this.ageMillis = ageMillis;
-    }
 
     static InstanceId id(io.althing.api.v1.InstanceId message) {
         return new InstanceId(message.getNode(), message.getName());

@@ -21,19 +21,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /// Builds the lists of services, nodes and instances from one state of the store.
-final class RegistryListing {
-    private final RegistryView registry;
-    private final long staleMillis;
-    private final Predicate<Bytes> mayRead;
-    private final InstanceMessages messages;
-
-    /// @param mayRead tests whether the caller may read the key of a service or node
-    RegistryListing(RegistryView registry, long staleMillis, Predicate<Bytes> mayRead, InstanceMessages messages) {
-        this.registry = registry;
-        this.staleMillis = staleMillis;
-        this.mayRead = mayRead;
-        this.messages = messages;
-    }
+///
+/// @param mayRead tests whether the caller may read the key of a service or node
+record RegistryListing(RegistryView registry, long staleMillis, Predicate<Bytes> mayRead, InstanceMessages messages) {
 
     ListServicesResponse services(String prefix) {
 

@@ -9,12 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads the state of the other data centres that this cluster knows. Use [RegistryLocation] to
 /// read their registries.
-public final class DatacentersView {
-    private final KeyspaceView keys;
-
-    public DatacentersView(KeyspaceView keys) {
-        this.keys = keys;
-    }
+public record DatacentersView(KeyspaceView keys) {
 
     public DatacentersView(StoreView store) {
         this(store.keys(DatacentersModule.NUMBER));

@@ -20,15 +20,9 @@ import java.util.concurrent.CompletableFuture;
 /// Calls participants with a `POST` to their URL. The body is the input of the branch, and headers
 /// identify the call. Redirects are not followed, because they could lead to addresses that are not
 /// allowed.
-public final class HttpCaller implements ParticipantCaller {
+public record HttpCaller(HttpConnections connections) implements ParticipantCaller {
     private static final int ANSWER_LENGTH_MAX = 200;
     private static final int CONFLICT = 409;
-
-    private final HttpConnections connections;
-
-    public HttpCaller(HttpConnections connections) {
-        this.connections = connections;
-    }
 
     @Override
     public CompletableFuture<CallOutcome> call(DueCall dueCall) {
