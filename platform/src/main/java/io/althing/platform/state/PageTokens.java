@@ -3,13 +3,11 @@ package io.althing.platform.state;
 import io.althing.store.data.ByteReader;
 import io.althing.store.data.ByteWriter;
 import io.althing.store.data.Bytes;
+import io.althing.store.data.Digests;
 import io.althing.store.data.Limit;
 import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Base64;
-import javax.crypto.Cipher;
-import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /// Converts between page tokens and the key of the row after which a list continues. If the caller
@@ -24,9 +22,6 @@ public final class PageTokens {
 
     /// The prefix of a sealed token. It cannot occur in a plain token, which is Base64.
     private static final String SEALED = "~";
-
-    private static final int NONCE_BYTES = 12;
-    private static final int TAG_BITS = 128;
 
     /// Keys are padded to a multiple of this size before encryption, so that a token also hides the
     /// length of a name.
@@ -44,14 +39,8 @@ public final class PageTokens {
     public static String sealed(Bytes key, Bytes secret) {
         byte[] content = new ByteWriter(BLOCK_BYTES).writeBytes(key).toByteArray();
         byte[] padded = Arrays.copyOf(content, Math.ceilDiv(content.length, BLOCK_BYTES) * BLOCK_BYTES);
-        try {
-            byte[] nonce = Arrays.copyOf(derive("page nonce", secret, key), NONCE_BYTES);
-            byte[] encrypted = cipher(Cipher.ENCRYPT_MODE, secret, nonce).doFinal(padded);
-            var token = new ByteWriter(NONCE_BYTES + encrypted.length).writeRaw(nonce);
-            return SEALED + plain(Bytes.wrap(token.writeRaw(encrypted).toByteArray()));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has AES-GCM and SHA-256", e);
-        }
+        byte[] nonce = Arrays.copyOf(derive("page nonce", secret, key), AesGcm.NONCE_BYTES);
+        return SEALED + plain(Bytes.wrap(AesGcm.seal(cipherKey(secret), "", nonce, padded)));
     }
 
     /// Returns the key that a plain or sealed token stands for.
@@ -63,27 +52,22 @@ public final class PageTokens {
             return Bytes.wrap(Base64.getUrlDecoder().decode(token));
         }
         byte[] bytes = Base64.getUrlDecoder().decode(token.substring(SEALED.length()));
-        if (bytes.length < NONCE_BYTES + BLOCK_BYTES) {
+        if (bytes.length < AesGcm.NONCE_BYTES + BLOCK_BYTES) {
             throw new IllegalArgumentException("a sealed token is longer");
         }
         try {
-            Cipher cipher = cipher(Cipher.DECRYPT_MODE, secret, Arrays.copyOf(bytes, NONCE_BYTES));
-            return new ByteReader(cipher.doFinal(bytes, NONCE_BYTES, bytes.length - NONCE_BYTES)).readBytes();
+            return new ByteReader(AesGcm.open(cipherKey(secret), "", bytes)).readBytes();
         } catch (GeneralSecurityException e) {
             throw new IllegalArgumentException("the token was not sealed with this secret", e);
         }
     }
 
-    private static Cipher cipher(int mode, Bytes secret, byte[] nonce) throws GeneralSecurityException {
-        Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
-        var key = new SecretKeySpec(derive("page key", secret, Bytes.EMPTY), "AES");
-        cipher.init(mode, key, new GCMParameterSpec(TAG_BITS, nonce));
-        return cipher;
+    private static byte[] derive(String purpose, Bytes secret, Bytes input) {
+        var parts = new ByteWriter(BLOCK_BYTES).writeText(purpose).writeBytes(secret);
+        return Digests.sha256().digest(parts.writeBytes(input).toByteArray());
     }
 
-    private static byte[] derive(String purpose, Bytes secret, Bytes input) throws GeneralSecurityException {
-        var parts = new ByteWriter(BLOCK_BYTES).writeText(purpose).writeBytes(secret);
-        return MessageDigest.getInstance("SHA-256")
-                .digest(parts.writeBytes(input).toByteArray());
+    private static SecretKeySpec cipherKey(Bytes secret) {
+        return new SecretKeySpec(derive("page key", secret, Bytes.EMPTY), "AES");
     }
 }

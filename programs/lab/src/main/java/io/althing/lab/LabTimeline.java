@@ -173,11 +173,10 @@ final class LabTimeline implements LabCluster.Observer {
             out.put("commit", status.commitIndex());
             out.put("isVoter", status.configuration().isVoter(status.self()));
         }
-        ArrayNode log = JsonTrees.array();
+        ArrayNode log = out.putArray("log");
         for (LogEntry logEntry : labCluster.disk(member).log()) {
             log.add(logEntry.term() + ":" + text(logEntry));
         }
-        out.set("log", log);
         return out;
     }
 

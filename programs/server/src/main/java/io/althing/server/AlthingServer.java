@@ -186,20 +186,13 @@ public final class AlthingServer implements AutoCloseable {
     }
 
     private static void startMaintenance(ServerConfig config, RunningMember member, MemberRuntime runtime) {
-        AutoCompaction.start(
-                member,
-                runtime.environment().background(),
-                runtime.environment().monotonicClock(),
-                config.storage().compaction());
-        HistoryRetention.start(
-                member,
-                runtime.environment().background(),
-                runtime.environment().monotonicClock(),
-                () -> member.time().millis(),
-                SavedSamples.in(config.storage().directory()));
-        DiskSpaceMonitor.start(member, runtime.environment().background(), runtime.volumes());
-        RootPasswordReset.start(
-                member, runtime.environment().background(), config.storage().directory());
+        var background = runtime.environment().background();
+        var clock = runtime.environment().monotonicClock();
+        Path directory = config.storage().directory();
+        AutoCompaction.start(member, background, clock, config.storage().compaction());
+        HistoryRetention.start(member, background, clock, () -> member.time().millis(), SavedSamples.in(directory));
+        DiskSpaceMonitor.start(member, background, runtime.volumes());
+        RootPasswordReset.start(member, background, directory);
         if (config.initialCluster().membersFile() instanceof Path file) {
             runtime.followMembersFile(member, file);
         }
@@ -229,7 +222,7 @@ public final class AlthingServer implements AutoCloseable {
         member.awaitLinearizable(outcome -> {
             switch (outcome) {
                 case Outcome.Answered<?> _ -> {
-                    Background.logFailure(protocols.modulesReady().thenRun(clients::serveProtocols));
+                    Background.logFailure(protocols.context().modulesReady().thenRun(clients::serveProtocols));
                     LOG.log(System.Logger.Level.INFO, "event=ready note=\"ready to serve client requests\"");
                 }
                 case Outcome.Unavailable<?>(var reason, var _, var _) -> {

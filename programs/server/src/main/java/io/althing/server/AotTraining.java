@@ -3,8 +3,6 @@ package io.althing.server;
 import io.althing.journal.disk.LocalDisk;
 import io.althing.node.MemberStartException;
 import io.althing.server.config.ServerConfig;
-import io.althing.server.config.ServerConfigParser;
-import io.althing.server.config.Settings;
 import io.althing.server.config.UsageException;
 import io.althing.server.telemetry.LogSetup;
 import io.althing.store.engine.NativeLibrary;
@@ -20,7 +18,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /// The training run for the JVM's ahead-of-time (AOT) cache, which lets members start faster.
 ///
@@ -59,7 +56,7 @@ final class AotTraining {
             servers.forEach(AlthingServer::close);
             new LocalDisk().deleteTree(directory);
         } catch (IOException e) {
-            throw new MemberStartException("training failed: " + e.getMessage(), e);
+            throw new MemberStartException("training failed: " + e, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new MemberStartException("training was interrupted", e);
@@ -71,25 +68,21 @@ final class AotTraining {
     }
 
     private static List<ServerConfig> configs(Path directory) throws IOException, UsageException {
-        List<String> peers = new ArrayList<>();
-        for (int port : freePorts()) {
-            peers.add("http://127.0.0.1:" + port);
-        }
+        List<String> peers =
+                freePorts().stream().map(port -> "http://127.0.0.1:" + port).toList();
         List<String> cluster = new ArrayList<>();
         for (int i = 0; i < MEMBERS; i++) {
             cluster.add("train" + i + "=" + peers.get(i));
         }
         List<ServerConfig> configs = new ArrayList<>();
         for (int i = 0; i < MEMBERS; i++) {
-            configs.add(ServerConfigParser.parse(Settings.read(
-                    List.of(
-                            "--name=train" + i,
-                            "--data-dir=" + directory.resolve("data" + i),
-                            "--initial-cluster=" + String.join(",", cluster),
-                            "--listen-client-urls=http://127.0.0.1:0",
-                            "--listen-peer-urls=" + peers.get(i),
-                            "--initial-advertise-peer-urls=" + peers.get(i)),
-                    Map.of())));
+            configs.add(ServerConfig.of(List.of(
+                    "--name=train" + i,
+                    "--data-dir=" + directory.resolve("data" + i),
+                    "--initial-cluster=" + String.join(",", cluster),
+                    "--listen-client-urls=http://127.0.0.1:0",
+                    "--listen-peer-urls=" + peers.get(i),
+                    "--initial-advertise-peer-urls=" + peers.get(i))));
         }
         return configs;
     }
@@ -111,7 +104,7 @@ final class AotTraining {
     }
 
     /// Writes a key through the JSON API, as a user of curl would.
-    private static void callGateway(String address) throws MemberStartException {
+    private static void callGateway(String address) throws MemberStartException, IOException, InterruptedException {
         HttpRequest put = HttpRequest.newBuilder(URI.create("http://" + address + "/v3/kv/put"))
                 .POST(HttpRequest.BodyPublishers.ofString("{\"key\":\"YQ==\",\"value\":\"Yg==\"}"))
                 .build();
@@ -120,15 +113,11 @@ final class AotTraining {
             if (answer.statusCode() != 200) {
                 throw new MemberStartException("training failed: " + answer.body());
             }
-        } catch (IOException e) {
-            throw new MemberStartException("training failed: " + e, e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new MemberStartException("training was interrupted", e);
         }
     }
 
-    private static void exercise(List<String> addresses) throws MemberStartException {
+    private static void exercise(List<String> addresses)
+            throws MemberStartException, IOException, InterruptedException {
         EndpointOptions endpointOptions = new EndpointOptions(addresses, READY, null);
         WaitReadyCommand.await(endpointOptions);
         TrainingLoad.run(addresses);

@@ -27,7 +27,7 @@ record TrainingLoad(Althing althing) {
     private static final int ROUNDS = 20;
     private static final int VALUE_BYTES = 256;
 
-    static void run(List<String> addresses) throws MemberStartException {
+    static void run(List<String> addresses) throws MemberStartException, InterruptedException {
         List<Althing> clients =
                 addresses.stream().map(address -> Althing.connect(address)).toList();
         try (ExecutorService users = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -42,9 +42,6 @@ record TrainingLoad(Althing althing) {
             }
         } catch (ExecutionException e) {
             throw new MemberStartException("training failed: " + e.getCause(), e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new MemberStartException("training was interrupted", e);
         } finally {
             clients.forEach(Althing::close);
         }

@@ -44,7 +44,6 @@ import io.althing.client.reconcile.Informer;
 import io.althing.client.rpc.Answer;
 import io.althing.client.rpc.ClientSettings;
 import io.althing.client.rpc.MemberHealth;
-import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import io.althing.client.stack.RemoteStack;
 import io.althing.client.stack.StackAdmin;
@@ -350,7 +349,7 @@ public final class Althing implements AutoCloseable {
         if (method.getType() != MethodDescriptor.MethodType.UNARY) {
             throw new IllegalArgumentException(method.getFullMethodName() + " is a stream: use a gRPC client for it");
         }
-        return rpc.call(method, request, RetryMode.WRITE, response -> response);
+        return rpc.write(method, request, response -> response);
     }
 
     /// Returns the API for the status, alarms, snapshots and defragmentation of members.

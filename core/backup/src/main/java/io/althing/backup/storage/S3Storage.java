@@ -3,7 +3,6 @@ package io.althing.backup.storage;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.ResponseInputStream;
@@ -19,7 +18,6 @@ import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
-import software.amazon.awssdk.services.s3.model.S3Object;
 
 /// Stores backups in a bucket of S3 or a compatible service. The AWS SDK finds the credentials: in
 /// the environment, a profile, the service account or the machine's role.
@@ -87,11 +85,9 @@ public final class S3Storage implements BackupStorage {
             request.startAfter(prefix + after);
         }
         return call("list", folder, () -> {
-            List<StoredObject> found = new ArrayList<>();
-            for (S3Object each : client.listObjectsV2Paginator(request.build()).contents()) {
-                found.add(new StoredObject(each.key().substring(prefix.length()), each.size()));
-            }
-            return found;
+            return client.listObjectsV2Paginator(request.build()).contents().stream()
+                    .map(each -> new StoredObject(each.key().substring(prefix.length()), each.size()))
+                    .toList();
         });
     }
 

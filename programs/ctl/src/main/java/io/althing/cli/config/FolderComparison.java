@@ -123,8 +123,8 @@ final class FolderComparison extends ArgumentGroup {
             }
             return existing;
         }
-        boolean isShorter =
-                clients.orNull() == Clients.SPRING || (clients.orNull() == Clients.APOLLO && format == Format.PROPERTIES);
+        boolean isShorter = clients.orNull() == Clients.SPRING
+                || (clients.orNull() == Clients.APOLLO && format == Format.PROPERTIES);
         ConfigName wanted = isShorter ? shorter : whole;
         if (existing != null && !existing.equals(wanted)) {
             throw CommandFailure.failed("the file " + entry.path() + " would be the namespace " + wanted.name()

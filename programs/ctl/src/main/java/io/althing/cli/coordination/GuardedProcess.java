@@ -2,6 +2,7 @@ package io.althing.cli.coordination;
 
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommonOptions;
+import io.althing.cli.terminal.ShutdownHooks;
 import io.althing.client.Althing;
 import io.althing.client.coordination.Grant;
 import java.io.IOException;
@@ -101,10 +102,6 @@ final class GuardedProcess implements AutoCloseable {
 
     @Override
     public void close() {
-        try {
-            Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (IllegalStateException _) {
-            // The JVM is shutting down, so the shutdown hook is already running and cannot be removed.
-        }
+        ShutdownHooks.cancel(hook);
     }
 }

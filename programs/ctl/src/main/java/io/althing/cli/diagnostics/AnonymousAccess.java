@@ -22,6 +22,8 @@ public record AnonymousAccess(SortedMap<String, String> byProtocol) {
 
     private static final Pattern LABELS = Pattern.compile("protocol=\"(.*)\",access=\"(.*)\"");
 
+    private static final Finding.Topic ANONYMOUS = Finding.about("anonymous", "cluster");
+
     /// Reads the access from the metrics of the members at the endpoints, which needs no login.
     /// Members that do not respond are skipped.
     public static AnonymousAccess fetch(CommonOptions commonOptions) {
@@ -76,10 +78,8 @@ public record AnonymousAccess(SortedMap<String, String> byProtocol) {
     /// permissions. Call this method only if authentication is enabled.
     Finding finding() {
         return with("root").isEmpty()
-                ? Finding.ok("anonymous", "cluster", String.join("; ", describe()))
-                : Finding.warning(
-                        "anonymous",
-                        "cluster",
+                ? ANONYMOUS.ok(String.join("; ", describe()))
+                : ANONYMOUS.warning(
                         describe().getLast(),
                         "give them a narrower role with `ctl auth allow-anonymous PROTOCOL ROLE`, or let"
                                 + " them log in and run `ctl auth deny-anonymous PROTOCOL`");

@@ -22,38 +22,30 @@ final class ApplyCheck {
     }
 
     static Finding of(MemberReport memberReport) {
+        var topic = Finding.about(CHECK, memberReport.name());
         MetricsSample metrics = memberReport.metrics();
         if (isBlocked(metrics)) {
             String command = EscapedText.cell(metrics.label(BLOCKED, "name"));
-            return Finding.failed(
-                    CHECK,
-                    memberReport.name(),
+            return topic.failed(
                     "it applies no writes, because the command " + command
                             + (metrics.sum("althing_apply_stuck") > 0 ? " does not end" : " has killed it repeatedly"),
                     "if all members name this command, stop the client that sends it, and run `ctl skip-command "
                             + command + "`; otherwise see docs/operate/troubleshooting.md");
         }
         if (metrics.sum("althing_apply_stuck") > 0) {
-            return Finding.failed(
-                    CHECK,
-                    memberReport.name(),
-                    "it is stuck and applies no writes",
-                    "search its log for event=apply_stuck, and check its disk");
+            return topic.failed(
+                    "it is stuck and applies no writes", "search its log for event=apply_stuck, and check its disk");
         }
         if (metrics.sum("althing_controllers_stuck") > 0) {
-            return Finding.failed(
-                    CHECK,
-                    memberReport.name(),
+            return topic.failed(
                     "a controller is stuck, so the background work of its feature has stopped",
                     "search its log for event=controller_stuck, which names the object, and restart the member");
         }
         long failures = (long) metrics.sum("althing_apply_failures_total");
         if (failures == 0) {
-            return Finding.ok(CHECK, memberReport.name(), "it reports no failed command");
+            return topic.ok("it reports no failed command");
         }
-        return Finding.warning(
-                CHECK,
-                memberReport.name(),
+        return topic.warning(
                 "it has failed to apply or has skipped " + failures
                         + " command(s) since it started, the last at log index "
                         + (long) metrics.sum("althing_apply_last_failure_index"),
@@ -63,30 +55,23 @@ final class ApplyCheck {
 
     /// Reports whether the member has applied what is committed.
     static Finding lag(MemberReport memberReport) {
+        var topic = Finding.about("lag", memberReport.name());
         if (!memberReport.knowsLeader()) {
-            return Finding.unknown(
-                    "lag",
-                    memberReport.name(),
-                    "without a leader, it cannot know how far it is behind",
-                    "follow the advice of the check `leader`");
+            return topic.unknown(
+                    "without a leader, it cannot know how far it is behind", "follow the advice of the check `leader`");
         }
         if (memberReport.metrics().isZero("althing_caught_up")) {
-            return Finding.warning(
-                    "lag",
-                    memberReport.name(),
+            return topic.warning(
                     "it serves no clients, because it has not caught up since its start",
                     "wait; if this finding stays, search its log for event=initial_check_pending and"
                             + " event=snapshot_receiving");
         }
         long lag = (long) memberReport.metrics().sum("althing_apply_lag_entries");
         return lag > LAG_WARNING_ENTRIES
-                ? Finding.warning(
-                        "lag",
-                        memberReport.name(),
+                ? topic.warning(
                         "it applies writes too slowly: " + lag + " committed entries are not applied yet",
                         "reads from this member are delayed; reduce the load, or give the member a"
                                 + " faster disk or processor")
-                : Finding.ok(
-                        "lag", memberReport.name(), "it keeps up: " + lag + " committed entries are not applied yet");
+                : topic.ok("it keeps up: " + lag + " committed entries are not applied yet");
     }
 }

@@ -44,6 +44,12 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
     private static final Duration CERTIFICATE_FAILED = Duration.ofDays(3);
     private static final Duration BACKUP_WARNING = Duration.ofMinutes(10);
 
+    private static final Finding.Topic ALARMS = Finding.about("alarms", CLUSTER);
+    private static final Finding.Topic AUTH = Finding.about("auth", CLUSTER);
+    private static final Finding.Topic MASTER_KEY = Finding.about("master-key", CLUSTER);
+    private static final Finding.Topic BACKUP_SETTINGS = Finding.about("backup-settings", CLUSTER);
+    private static final Finding.Topic BACKUP = Finding.about("backup", CLUSTER);
+
     public ClusterDiagnosis {
         members = List.copyOf(members);
     }
@@ -69,12 +75,11 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
         for (MemberReport memberReport : members) {
             memberReport.status().ifPresent(status -> {
                 if (memberReport.metrics().all().isEmpty()) {
-                    all.add(Finding.warning(
-                            "metrics",
-                            memberReport.name(),
-                            "its metrics could not be read, so most of its checks were not made",
-                            "run `ctl doctor` again; if this finding stays, check whether the member is"
-                                    + " overloaded"));
+                    all.add(Finding.about("metrics", memberReport.name())
+                            .warning(
+                                    "its metrics could not be read, so most of its checks were not made",
+                                    "run `ctl doctor` again; if this finding stays, check whether the member is"
+                                            + " overloaded"));
                     return;
                 }
                 all.add(sync(memberReport));
@@ -94,11 +99,10 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
     }
 
     private static Finding answers(MemberReport memberReport) {
+        var topic = Finding.about("answers", memberReport.name());
         return memberReport.status().isPresent()
-                ? Finding.ok("answers", memberReport.name(), "it responds at " + memberReport.endpoint())
-                : Finding.failed(
-                        "answers",
-                        memberReport.name(),
+                ? topic.ok("it responds at " + memberReport.endpoint())
+                : topic.failed(
                         "it does not respond: " + memberReport.failure(),
                         "check its log and restart it; if its disk is lost, run `ctl member replace "
                                 + memberReport.name() + "`");
@@ -119,9 +123,7 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
                 .toList();
         return errors.isEmpty()
                 ? noAlarm()
-                : Finding.failed(
-                        "alarms",
-                        CLUSTER,
+                : ALARMS.failed(
                         "an alarm is raised: " + String.join("; ", errors),
                         "NOSPACE means that a disk or the quota of etcd's keys is full: follow the advice of the"
                                 + " checks `disk-space` and `size`, and the alarm clears by itself. If neither"
@@ -132,20 +134,15 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
 
     private Finding noAlarm() {
         if (members.stream().noneMatch(MemberReport::knowsLeader)) {
-            return Finding.unknown(
-                    "alarms",
-                    CLUSTER,
-                    "without a leader, no alarm can be raised",
-                    "follow the advice of the check `leader`");
+            return ALARMS.unknown(
+                    "without a leader, no alarm can be raised", "follow the advice of the check `leader`");
         }
         return leader().filter(each -> each.metrics().isZero("althing_state_check_enabled"))
-                .map(each -> Finding.unknown(
-                        "alarms",
-                        CLUSTER,
+                .map(each -> ALARMS.unknown(
                         "no alarm is raised, but the leader " + each.name()
                                 + " does not compare the members' data, so a difference would go unnoticed",
                         "start the members without --corrupt-check-time 0"))
-                .orElse(Finding.ok("alarms", CLUSTER, "no alarm is raised"));
+                .orElse(ALARMS.ok("no alarm is raised"));
     }
 
     private Optional<MemberReport> leader() {
@@ -156,9 +153,7 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
 
     private List<Finding> authentication() {
         if (isAuthOn.isEmpty()) {
-            return List.of(Finding.unknown(
-                    "auth",
-                    CLUSTER,
+            return List.of(AUTH.unknown(
                     "it is not known whether authentication is enabled",
                     "run `ctl doctor` again when the cluster has a leader"));
         }
@@ -169,21 +164,18 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
                         .map(metric -> each.metrics().with(metric, "side=\"client\"")))
                 .anyMatch(samples -> !samples.isEmpty());
         if (isOpen && !isAuthOn.get()) {
-            all.add(Finding.warning(
-                    "auth",
-                    CLUSTER,
+            all.add(AUTH.warning(
                     "authentication is disabled: every client has all permissions",
                     "create the user root with `ctl user add root` and `ctl user grant-role root"
                             + " root`, then run `ctl auth enable`"));
         }
         if (members.stream()
                 .anyMatch(each -> each.isComplete() && each.metrics().isPartial())) {
-            all.add(Finding.unknown(
-                    "permission",
-                    CLUSTER,
-                    "master keys, services, topics, consumers and the limits of users were not checked",
-                    "log in as a user with READ on the key althing/metrics, such as root; the members must run with"
-                            + " --enable-grpc-gateway"));
+            all.add(Finding.about("permission", CLUSTER)
+                    .unknown(
+                            "master keys, services, topics, consumers and the limits of users were not checked",
+                            "log in as a user with READ on the key althing/metrics, such as root; the members must run with"
+                                    + " --enable-grpc-gateway"));
         }
         var anonymous =
                 AnonymousAccess.of(members.stream().map(MemberReport::metrics).toList());
@@ -200,14 +192,13 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
         for (MemberReport member : members) {
             MetricsSample metrics = member.metrics();
             for (String labels : metrics.with("althing_master_key_unusable", "").keySet()) {
-                all.add(Finding.failed(
-                        "master-key",
-                        member.name(),
-                        "its master key " + MetricsSample.valueOf(labels, "master_key")
-                                + " is wrong or missing, so it cannot decrypt data of "
-                                + MetricsSample.valueOf(labels, "needed_by"),
-                        "copy that key from another member or from your own copy into the file of --secret-keys;"
-                                + " event=master_key_unusable in its log has the details"));
+                all.add(Finding.about("master-key", member.name())
+                        .failed(
+                                "its master key " + MetricsSample.valueOf(labels, "master_key")
+                                        + " is wrong or missing, so it cannot decrypt data of "
+                                        + MetricsSample.valueOf(labels, "needed_by"),
+                                "copy that key from another member or from your own copy into the file of --secret-keys;"
+                                        + " event=master_key_unusable in its log has the details"));
             }
             String name = metrics.label(CURRENT_KEY, "master_key");
             if (!name.isEmpty()) {
@@ -225,18 +216,14 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
             }
         }
         if (members.stream().anyMatch(each -> each.metrics().sum("althing_kubernetes_unencrypted_secrets_total") > 0)) {
-            all.add(Finding.warning(
-                    "master-key",
-                    CLUSTER,
+            all.add(MASTER_KEY.warning(
                     "Kubernetes Secrets were stored without encryption, because a member has no master key",
                     "start all members with --secret-keys, and write the Secrets again"));
         }
         if (membersByKey.size() > 1) {
             List<String> groups = new ArrayList<>();
             membersByKey.forEach((key, names) -> groups.add(key + " at " + String.join(", ", names)));
-            all.add(Finding.failed(
-                    "master-key",
-                    CLUSTER,
+            all.add(MASTER_KEY.failed(
                     "the members have different master keys: " + String.join("; ", groups),
                     "give all members the same file for --secret-keys; after a change, wait a minute and run"
                             + " `ctl doctor` again"));
@@ -245,6 +232,7 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
     }
 
     private static Finding encryption(MemberReport memberReport) {
+        var topic = Finding.about("encryption", memberReport.name());
         Set<String> urls = new TreeSet<>();
         memberReport
                 .metrics()
@@ -252,16 +240,15 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
                 .keySet()
                 .forEach(labels -> urls.add(labels.replaceFirst(".*url=\"([^\"]+)\".*", "$1")));
         return urls.isEmpty()
-                ? Finding.ok("encryption", memberReport.name(), "all addresses other than loopback use TLS")
-                : Finding.warning(
-                        "encryption",
-                        memberReport.name(),
+                ? topic.ok("all addresses other than loopback use TLS")
+                : topic.warning(
                         "it listens without TLS on " + String.join(", ", urls),
                         "others on the network can read and change this traffic; enable TLS (see"
                                 + " docs/operate/tls.md), or listen only on loopback");
     }
 
     private static Finding sync(MemberReport memberReport) {
+        var topic = Finding.about("disk", memberReport.name());
         MetricsSample metrics = memberReport.metrics();
         // A member of an earlier version reports only all syncs since its start.
         boolean isRecent = metrics.has(RECENT_SYNCS);
@@ -270,9 +257,7 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
                 ? OptionalDouble.of(metrics.sum("althing_journal_recent_sync_p99_seconds"))
                 : metrics.quantile(SYNCS, "", 0.99);
         if (count < SYNCS_MIN || slow.isEmpty()) {
-            return Finding.unknown(
-                    "disk",
-                    memberReport.name(),
+            return topic.unknown(
                     "there were too few syncs to measure the disk: " + count,
                     "run `ctl doctor` again after the cluster has served some writes");
         }
@@ -284,14 +269,13 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
         String advice = "move the data directory to a faster disk that has no other load, such as NVMe"
                 + " with power-loss protection; `ctl check perf` measures the effect";
         if (seconds > SYNC_FAILED_SECONDS) {
-            return Finding.failed("disk", memberReport.name(), tooSlow, advice);
+            return topic.failed(tooSlow, advice);
         }
-        return seconds > SYNC_WARNING_SECONDS
-                ? Finding.warning("disk", memberReport.name(), tooSlow, advice)
-                : Finding.ok("disk", memberReport.name(), text);
+        return seconds > SYNC_WARNING_SECONDS ? topic.warning(tooSlow, advice) : topic.ok(text);
     }
 
     private List<Finding> certificates(MemberReport memberReport) {
+        var topic = Finding.about("certificate", memberReport.name());
         List<Finding> all = new ArrayList<>();
         memberReport.metrics().with(CERTIFICATE_END, "").forEach((labels, seconds) -> {
             String side = labels.replaceAll("side=|\"", "");
@@ -305,11 +289,11 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
             String advice = "renew these certificates of its chain and its authorities, or remove an authority that is"
                     + " not needed: " + first + ". The member reloads those for clients and peers without a restart";
             if (left.compareTo(CERTIFICATE_FAILED) < 0) {
-                all.add(Finding.failed("certificate", memberReport.name(), text, advice));
+                all.add(topic.failed(text, advice));
             } else if (left.compareTo(CERTIFICATE_WARNING) < 0) {
-                all.add(Finding.warning("certificate", memberReport.name(), text, advice));
+                all.add(topic.warning(text, advice));
             } else {
-                all.add(Finding.ok("certificate", memberReport.name(), text));
+                all.add(topic.ok(text));
             }
         });
         return all;
@@ -322,16 +306,12 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
         String without = names(metrics -> !metrics.all().isEmpty() && !metrics.has(name));
         List<Finding> all = new ArrayList<>();
         if (!unencrypted.isEmpty()) {
-            all.add(Finding.warning(
-                    "backup-settings",
-                    CLUSTER,
+            all.add(BACKUP_SETTINGS.warning(
                     "backups are not encrypted, because there is no master key at " + unencrypted,
                     "a reader of them gets all data and password hashes; start all members with --secret-keys"));
         }
         if (!without.isEmpty() && !names(metrics -> metrics.has(name)).isEmpty()) {
-            all.add(Finding.warning(
-                    "backup-settings",
-                    CLUSTER,
+            all.add(BACKUP_SETTINGS.warning(
                     "no backups are made while one of these members is the leader: " + without,
                     "start all members with the same --backup-to"));
         }
@@ -348,30 +328,25 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
     private Finding backup() {
         if (members.stream().anyMatch(MemberReport::isComplete)
                 && names(metrics -> metrics.has(RESTORABLE)).isEmpty()) {
-            return Finding.warning(
-                    "backup",
-                    CLUSTER,
+            return BACKUP.warning(
                     "no member makes backups",
                     "start every member with the same --backup-to (see docs/operate/backup.md)");
         }
         return leader().filter(each -> each.metrics().has(RESTORABLE))
                 .map(this::backup)
-                .orElse(Finding.unknown(
-                        "backup",
-                        CLUSTER,
+                .orElse(BACKUP.unknown(
                         "no leader reports the newest moment that can be restored",
                         "`ctl backup list` shows that moment without a running cluster"));
     }
 
     private Finding backup(MemberReport leader) {
+        var topic = Finding.about("backup", leader.name());
         long seconds = (long) leader.metrics().sum(RESTORABLE);
         // Use the leader's clock. If the local clock is behind, an old backup would look new.
         Duration age =
                 Duration.between(Instant.ofEpochSecond(seconds), now.plusMillis((long) leader.clockOffsetMillis()));
         if (leader.metrics().sum("althing_backup_stopped") > 0) {
-            return Finding.failed(
-                    "backup",
-                    leader.name(),
+            return topic.failed(
                     "backups have stopped, because the backup has writes that this cluster lacks",
                     "restore the backup, or move it away to keep the cluster's data (see docs/operate/backup.md)");
         }
@@ -385,20 +360,13 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
         } else if (leader.metrics().sum(BACKUP_FAILING) > 0) {
             problem = "backups are failing: the newest moment that can be restored was " + age.toSeconds() + " s ago";
         } else if (!unseen.isEmpty()) {
-            return Finding.failed(
-                    "backup",
-                    leader.name(),
+            return topic.failed(
                     "its backups may be lost with its machine, because these members do not see them: " + unseen,
                     "let --backup-to name one folder or bucket that all members share, and check the mounts");
         } else {
-            return Finding.ok(
-                    "backup",
-                    leader.name(),
-                    "the newest moment that can be restored was " + age.toSeconds() + " s ago");
+            return topic.ok("the newest moment that can be restored was " + age.toSeconds() + " s ago");
         }
-        return Finding.warning(
-                "backup",
-                leader.name(),
+        return topic.warning(
                 problem,
                 "search its log for event=backup_failed to find the cause; `ctl backup verify`"
                         + " checks the existing backups");

@@ -17,6 +17,8 @@ final class ClusterTimeCheck {
     /// clock only if it is at most 5 s behind.
     private static final double CLOCK_FAILED_MILLIS = 5000;
 
+    private static final Finding.Topic CLOCKS = Finding.about("clocks", "cluster");
+
     private ClusterTimeCheck() {}
 
     /// Compares the times that the members have reported to this program.
@@ -25,10 +27,8 @@ final class ClusterTimeCheck {
                 members.stream().filter(MemberReport::hasClock).toList();
         if (withClock.size() < 2) {
             return members.size() < 2
-                    ? Finding.ok("clocks", "cluster", "there is only one member")
-                    : Finding.unknown(
-                            "clocks",
-                            "cluster",
+                    ? CLOCKS.ok("there is only one member")
+                    : CLOCKS.unknown(
                             "the clocks cannot be compared, because fewer than two members report their time",
                             "log in with --user, and check that the members run with --enable-grpc-gateway");
         }
@@ -48,11 +48,9 @@ final class ClusterTimeCheck {
         String advice = "synchronise the machines' clocks, for example with chrony or"
                 + " systemd-timesyncd; backups, logs and Snowflake ids depend on them";
         if (apart >= CLOCK_FAILED_MILLIS) {
-            return Finding.failed("clocks", "cluster", text, advice);
+            return CLOCKS.failed(text, advice);
         }
-        return apart >= CLOCK_WARNING_MILLIS
-                ? Finding.warning("clocks", "cluster", text, advice)
-                : okIfAllMeasured(members, text);
+        return apart >= CLOCK_WARNING_MILLIS ? CLOCKS.warning(text, advice) : okIfAllMeasured(members, text);
     }
 
     private static Finding okIfAllMeasured(List<MemberReport> members, String text) {
@@ -61,32 +59,27 @@ final class ClusterTimeCheck {
                 .filter(each -> !each.hasClock() || each.clockErrorMillis() / 2 >= CLOCK_FAILED_MILLIS)
                 .toList();
         if (!unmeasured.isEmpty()) {
-            return Finding.unknown(
-                    "clocks",
-                    "cluster",
+            return CLOCKS.unknown(
                     "the clock of " + MemberReport.names(unmeasured) + " could not be measured",
                     "check that the members run with --enable-grpc-gateway, and run `ctl doctor` again");
         }
         boolean areAll = members.stream().allMatch(each -> each.status().isPresent());
-        return Finding.ok("clocks", "cluster", areAll ? text : text + ", as far as the members respond");
+        return CLOCKS.ok(areAll ? text : text + ", as far as the members respond");
     }
 
     /// Returns the findings for one member. The list is empty if the clocks agree.
     static List<Finding> of(MemberReport member) {
+        var topic = Finding.about(CHECK, member.name());
         List<Finding> all = new ArrayList<>();
         double error = seconds(member, "althing_clock_error_seconds");
         if (error != 0) {
-            all.add(Finding.warning(
-                    CHECK,
-                    member.name(),
+            all.add(topic.warning(
                     "its clock is " + difference(error) + " those of the majority, and is ignored",
                     "set the clock of this machine, and check its NTP service"));
         }
         double behind = seconds(member, "althing_cluster_time_behind_seconds");
         if (behind != 0) {
-            all.add(Finding.warning(
-                    CHECK,
-                    member.name(),
+            all.add(topic.warning(
                     "the cluster's time is " + difference(-behind) + " the clocks of the majority",
                     behind > 0
                             ? "the clocks have jumped, the machine was asleep, or all members were stopped for long."

@@ -16,6 +16,8 @@ final class FeatureLevelCheck {
     private static final String CHECK = "feature-level";
     private static final String MEMBERS = "althing_member_feature_level";
 
+    private static final Finding.Topic VERSIONS = Finding.about("versions", "cluster");
+
     private FeatureLevelCheck() {}
 
     /// Returns the findings. The list is empty if no member reports feature levels.
@@ -35,15 +37,16 @@ final class FeatureLevelCheck {
         long highest = Collections.max(levels.values()).longValue();
         List<Finding> behind = levels.entrySet().stream()
                 .filter(each -> each.getValue() < highest)
-                .map(each -> Finding.warning(
-                        CHECK,
-                        name(each.getKey()),
-                        "it holds the cluster at feature level " + inUse + ", although other members support level "
-                                + highest,
-                        "upgrade the member, or raise its --feature-level-max; if it has never run,"
-                                + " start it or remove it"))
+                .map(each -> Finding.about(CHECK, name(each.getKey()))
+                        .warning(
+                                "it holds the cluster at feature level " + inUse
+                                        + ", although other members support level " + highest,
+                                "upgrade the member, or raise its --feature-level-max; if it has never run,"
+                                        + " start it or remove it"))
                 .toList();
-        return behind.isEmpty() ? List.of(Finding.ok(CHECK, "cluster", "it uses feature level " + inUse)) : behind;
+        return behind.isEmpty()
+                ? List.of(Finding.about(CHECK, "cluster").ok("it uses feature level " + inUse))
+                : behind;
     }
 
     /// Compares the versions of etcd's API that the members serve.
@@ -58,19 +61,14 @@ final class FeatureLevelCheck {
                                 memberReport.status().map(MemberStatus::version).orElse(""),
                         Collectors.mapping(MemberReport::name, Collectors.toList())));
         if (byVersion.isEmpty()) {
-            return Finding.unknown("versions", "cluster", "no member reports its version", "start the members");
+            return VERSIONS.unknown("no member reports its version", "start the members");
         }
         if (byVersion.size() == 1) {
             int count = byVersion.values().iterator().next().size();
-            return Finding.ok(
-                    "versions",
-                    "cluster",
-                    (count == members.size() ? "all members" : count + " of " + members.size() + " members")
-                            + " serve etcd's API in version " + String.join("", byVersion.keySet()));
+            return VERSIONS.ok((count == members.size() ? "all members" : count + " of " + members.size() + " members")
+                    + " serve etcd's API in version " + String.join("", byVersion.keySet()));
         }
-        return Finding.warning(
-                "versions",
-                "cluster",
+        return VERSIONS.warning(
                 "the members serve different versions of etcd's API: " + byVersion,
                 "upgrade the older members one at a time; new features become available when"
                         + " all members have them");

@@ -14,19 +14,26 @@ public record Finding(Grade grade, String check, String subject, String text, St
         FAILED
     }
 
-    static Finding ok(String check, String subject, String text) {
-        return new Finding(Grade.OK, check, subject, text, "");
+    static Topic about(String check, String subject) {
+        return new Topic(check, subject);
     }
 
-    static Finding unknown(String check, String subject, String text, String advice) {
-        return new Finding(Grade.UNKNOWN, check, subject, text, advice);
-    }
+    /// One check of one subject. It creates the possible findings.
+    record Topic(String check, String subject) {
+        Finding ok(String text) {
+            return new Finding(Grade.OK, check, subject, text, "");
+        }
 
-    static Finding warning(String check, String subject, String text, String advice) {
-        return new Finding(Grade.WARNING, check, subject, text, advice);
-    }
+        Finding unknown(String text, String advice) {
+            return new Finding(Grade.UNKNOWN, check, subject, text, advice);
+        }
 
-    static Finding failed(String check, String subject, String text, String advice) {
-        return new Finding(Grade.FAILED, check, subject, text, advice);
+        Finding warning(String text, String advice) {
+            return new Finding(Grade.WARNING, check, subject, text, advice);
+        }
+
+        Finding failed(String text, String advice) {
+            return new Finding(Grade.FAILED, check, subject, text, advice);
+        }
     }
 }

@@ -14,7 +14,11 @@ record PeerCheck(List<MemberReport> members) {
     private static final String LAST_TERM = "althing_raft_last_term";
     private static final String LAST_INDEX = "althing_raft_last_index";
 
+    private static final Finding.Topic LEADER = Finding.about("leader", "cluster");
+    private static final Finding.Topic MEMBERS = Finding.about("members", "cluster");
+
     Finding links(MemberReport memberReport) {
+        var topic = Finding.about("peers", memberReport.name());
         Set<String> all = new TreeSet<>();
         Set<String> broken = new TreeSet<>();
         // A member has several connections to each peer, so the metric has several samples for one peer.
@@ -27,22 +31,15 @@ record PeerCheck(List<MemberReport> members) {
             }
         });
         if (all.isEmpty() && broken.isEmpty() && members.size() > 1) {
-            return Finding.unknown(
-                    "peers",
-                    memberReport.name(),
-                    "no other member responds, so there is no connection to check",
-                    "start the other members");
+            return topic.unknown(
+                    "no other member responds, so there is no connection to check", "start the other members");
         }
         return broken.isEmpty()
-                ? Finding.ok(
-                        "peers",
-                        memberReport.name(),
+                ? topic.ok(
                         all.isEmpty()
                                 ? "it is the only member"
                                 : "it reaches all " + all.size() + " other members that respond")
-                : Finding.failed(
-                        "peers",
-                        memberReport.name(),
+                : topic.failed(
                         "it cannot connect to " + String.join(", ", broken),
                         "check the host names, firewalls and certificates between these members; their"
                                 + " logs show why a connection was refused");
@@ -68,12 +65,11 @@ record PeerCheck(List<MemberReport> members) {
         leader.metrics().with("althing_peer_lag_entries", "").forEach((labels, lag) -> {
             String to = name(MetricsSample.valueOf(labels, "To"));
             if (lag > BEHIND_WARNING_ENTRIES && responds(to)) {
-                all.add(Finding.warning(
-                        "behind",
-                        to,
-                        "it is far behind: it lacks " + lag.longValue() + " entries of the leader's log",
-                        "if the member has just restarted, wait until it has caught up; otherwise"
-                                + " check its disk and its network"));
+                all.add(Finding.about("behind", to)
+                        .warning(
+                                "it is far behind: it lacks " + lag.longValue() + " entries of the leader's log",
+                                "if the member has just restarted, wait until it has caught up; otherwise"
+                                        + " check its disk and its network"));
             }
         });
         return all;
@@ -95,9 +91,7 @@ record PeerCheck(List<MemberReport> members) {
         if (leaders.contains(0L) || leaders.isEmpty()) {
             boolean isLost =
                     respondingVoters() <= voters / 2 && members.stream().noneMatch(MemberReport::knowsLeader);
-            return Finding.failed(
-                    "leader",
-                    "cluster",
+            return LEADER.failed(
                     "not all members know a leader; a member without a leader cannot serve writes"
                             + (isLost ? newestLog() : ""),
                     "make sure that at least " + (voters / 2 + 1) + " of the " + voters
@@ -106,13 +100,12 @@ record PeerCheck(List<MemberReport> members) {
         }
         String again = "an election may be in progress; run `ctl doctor` again in a few seconds";
         if (leaders.size() > 1) {
-            return Finding.warning("leader", "cluster", "members report different leaders", again);
+            return LEADER.warning("members report different leaders", again);
         }
         String name = name(Long.toHexString(leaders.getFirst()));
         return responds(name)
-                ? Finding.ok("leader", "cluster", name + " is the leader")
-                : Finding.unknown(
-                        "leader", "cluster", "the members follow " + name + ", which does not respond", again);
+                ? LEADER.ok(name + " is the leader")
+                : LEADER.unknown("the members follow " + name + ", which does not respond", again);
     }
 
     /// Returns the clause that names the best member for `--force-new-cluster`, by Raft's rule for
@@ -146,28 +139,19 @@ record PeerCheck(List<MemberReport> members) {
                     : spare == 0
                             ? "the cluster tolerates no further failure"
                             : "the cluster tolerates the failure of only " + spare + " more";
-            return Finding.warning(
-                    "members",
-                    "cluster",
+            return MEMBERS.warning(
                     "only " + responding + " of " + voters + " voters respond: " + effect,
                     "bring the other voters back before you stop another member");
         }
         if (voters % 2 == 0) {
-            return Finding.warning(
-                    "members",
-                    "cluster",
+            return MEMBERS.warning(
                     voters + " voters tolerate no more failures than " + (voters - 1) + " would",
                     "add or remove a member, so that the number of voters is odd");
         }
         return voters == 1
-                ? Finding.warning(
-                        "members",
-                        "cluster",
+                ? MEMBERS.warning(
                         "1 voter: the cluster tolerates no failure",
                         "for production, run three members, so that the cluster survives the failure of one")
-                : Finding.ok(
-                        "members",
-                        "cluster",
-                        voters + " voters: the cluster tolerates the failure of " + (voters - 1) / 2);
+                : MEMBERS.ok(voters + " voters: the cluster tolerates the failure of " + (voters - 1) / 2);
     }
 }

@@ -105,7 +105,7 @@ final class SpaceCheck {
                 + (old > 0 ? ", including " + ByteSize.of(old) + " of old versions" : "")
                 + (use.share() < 1 ? forecast(use.secondsLeft()) : "");
         if (use.grade() == Finding.Grade.OK) {
-            return Finding.ok(QUOTA_CHECK, use.feature, text);
+            return Finding.about(QUOTA_CHECK, use.feature).ok(text);
         }
         String problem =
                 use.share() >= 1 ? "is full" : use.share() >= QUOTA_WARNING ? "is nearly full" : "is filling up";
@@ -153,16 +153,16 @@ final class SpaceCheck {
                             : data(member, status, free.longValue(), seconds));
         });
         if (all.isEmpty()) {
-            all.add(Finding.unknown(
-                    DISK_CHECK,
-                    member.name(),
-                    "it does not report its free disk space",
-                    "check the file system of its data directory with `df`"));
+            all.add(Finding.about(DISK_CHECK, member.name())
+                    .unknown(
+                            "it does not report its free disk space",
+                            "check the file system of its data directory with `df`"));
         }
         return all;
     }
 
     private static Finding data(MemberReport member, MemberStatus status, long free, double secondsLeft) {
+        var topic = Finding.about(DISK_CHECK, member.name());
         MetricsSample metrics = member.metrics();
         // An upper bound of the space that the features need to grow to their quotas. The finding does not show it,
         // because it counts a quota that several features share once for each of them.
@@ -171,17 +171,13 @@ final class SpaceCheck {
         String text = ByteSize.of(free) + " are free";
         String refusal = "; writes are refused when the disk is nearly full";
         if (old > free) {
-            return Finding.warning(
-                    DISK_CHECK,
-                    member.name(),
+            return topic.warning(
                     "the disk is filling up: " + text + ", and old versions take " + ByteSize.of(old)
                             + forecast(secondsLeft),
                     COMPACT + refusal);
         }
         if (isSoon(secondsLeft)) {
-            return Finding.warning(
-                    DISK_CHECK,
-                    member.name(),
+            return topic.warning(
                     "the disk is filling up: " + text + forecast(secondsLeft),
                     "free disk space, or enlarge the disk; `ctl doctor --all` shows the size of each feature"
                             + refusal);
@@ -189,24 +185,23 @@ final class SpaceCheck {
         // The default quotas are shares of the whole disk, which other programs may use too. That is no reason for a
         // warning while the free space lets the data double.
         return free < Math.min(wanted, Math.max(status.dbBytes(), GROWTH_BYTES))
-                ? Finding.warning(
-                        DISK_CHECK,
-                        member.name(),
+                ? topic.warning(
                         "the disk may fill up: only " + text + ", but the quotas allow more data",
                         "free disk space, or lower --quota-backend-bytes and --feature-quota-bytes" + refusal)
-                : Finding.ok(DISK_CHECK, member.name(), text + forecast(secondsLeft));
+                : topic.ok(text + forecast(secondsLeft));
     }
 
     private static Finding journal(String member, long free, double secondsLeft) {
+        var topic = Finding.about(DISK_CHECK, member);
         String text = ByteSize.of(free) + " are free on the disk of the journal (--wal-dir)";
         String advice = "free space on that disk, or enlarge it; writes are refused when it is nearly full";
         if (free < JOURNAL_BYTES) {
             String problem = "only " + text + ", and it should have " + ByteSize.of(JOURNAL_BYTES) + " free";
-            return Finding.warning(DISK_CHECK, member, problem, advice);
+            return topic.warning(problem, advice);
         }
         return isSoon(secondsLeft)
-                ? Finding.warning(DISK_CHECK, member, text + forecast(secondsLeft), advice)
-                : Finding.ok(DISK_CHECK, member, text + forecast(secondsLeft));
+                ? topic.warning(text + forecast(secondsLeft), advice)
+                : topic.ok(text + forecast(secondsLeft));
     }
 
     private static double value(MetricsSample metrics, String name, String label, double absent) {
@@ -240,18 +235,13 @@ final class SpaceCheck {
     }
 
     private static Finding ofState(String member, String state) {
+        var topic = Finding.about(STATE_CHECK, member);
         return switch (state) {
-            case "nearly_full" ->
-                Finding.warning(STATE_CHECK, member, "it is not ready, because its disk is nearly full", FREE_SPACE);
-            case "slow" ->
-                Finding.warning(STATE_CHECK, member, "it is not ready, because its disk is very slow", CHECK_DISK);
-            case "full" ->
-                Finding.failed(STATE_CHECK, member, "it serves no clients, because its disk is full", FREE_SPACE);
-            case "hung" ->
-                Finding.failed(
-                        STATE_CHECK, member, "it serves no clients, because its disk does not respond", CHECK_DISK);
-            default ->
-                Finding.failed(STATE_CHECK, member, "it serves no clients, because its disk has failed", CHECK_DISK);
+            case "nearly_full" -> topic.warning("it is not ready, because its disk is nearly full", FREE_SPACE);
+            case "slow" -> topic.warning("it is not ready, because its disk is very slow", CHECK_DISK);
+            case "full" -> topic.failed("it serves no clients, because its disk is full", FREE_SPACE);
+            case "hung" -> topic.failed("it serves no clients, because its disk does not respond", CHECK_DISK);
+            default -> topic.failed("it serves no clients, because its disk has failed", CHECK_DISK);
         };
     }
 
@@ -265,6 +255,7 @@ final class SpaceCheck {
 
     /// @param label the label of a class, such as `class="requests"`
     private static Finding memory(MemberReport member, String label) {
+        var topic = Finding.about("memory", member.name());
         MetricsSample metrics = member.metrics();
         String name = MetricsSample.valueOf(label, "class");
         List<String> pools = new ArrayList<>();
@@ -282,10 +273,8 @@ final class SpaceCheck {
         String text = "the class " + name + " holds " + ByteSize.of(poolFigure(metrics, "class_held_bytes", label))
                 + " of " + ByteSize.of(poolFigure(metrics, "class_max_bytes", label)) + ": " + String.join(", ", pools);
         return percentMax < POOL_WARNING_PERCENT || USUALLY_FULL.contains(name)
-                ? Finding.ok("memory", member.name(), text)
-                : Finding.warning(
-                        "memory",
-                        member.name(),
+                ? topic.ok(text)
+                : topic.warning(
                         text,
                         "a full pool refuses requests: find the largest users with `ctl usage`, or give all members"
                                 + " more heap");

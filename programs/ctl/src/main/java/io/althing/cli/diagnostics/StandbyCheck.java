@@ -16,6 +16,8 @@ final class StandbyCheck {
     /// A standby is normally less than two seconds behind its source, and reports every five.
     private static final double BEHIND_SECONDS_MAX = 30;
 
+    private static final Finding.Topic STANDBY = Finding.about(CHECK, CLUSTER);
+
     private StandbyCheck() {}
 
     /// Returns whether the cluster is a standby, which writes no backups.
@@ -37,11 +39,10 @@ final class StandbyCheck {
         List<Finding> all = new ArrayList<>(ofRole(metrics, members));
         metrics.with("althing_datacenter_stopped", "").forEach((labels, stopped) -> {
             if (stopped > 0) {
-                all.add(Finding.failed(
-                        "datacenters",
-                        MetricsSample.valueOf(labels, "datacenter"),
-                        "the copy of this data centre has stopped, because its source has another history",
-                        "`ctl datacenters` shows the cause and your choices"));
+                all.add(Finding.about("datacenters", MetricsSample.valueOf(labels, "datacenter"))
+                        .failed(
+                                "the copy of this data centre has stopped, because its source has another history",
+                                "`ctl datacenters` shows the cause and your choices"));
             }
         });
         return all;
@@ -51,9 +52,7 @@ final class StandbyCheck {
         return switch (metrics.label("althing_site_role", "role")) {
             case "standby" -> ofStandby(metrics, members);
             case "retired" ->
-                List.of(Finding.failed(
-                        CHECK,
-                        CLUSTER,
+                List.of(STANDBY.failed(
                         "this cluster has retired as the primary, and accepts no writes",
                         "send clients to the primary that `ctl standby status` names, and run `ctl"
                                 + " standby rejoin` here. If a switch has failed, repeat it"));
@@ -64,26 +63,21 @@ final class StandbyCheck {
     private static List<Finding> ofPrimary(MetricsSample metrics) {
         List<Finding> all = new ArrayList<>();
         if (metrics.sum("althing_standby_old_primary_unconfirmed") > 0) {
-            all.add(Finding.warning(
-                    CHECK,
-                    CLUSTER,
+            all.add(STANDBY.warning(
                     "the old primary has not confirmed that it has retired, so it may accept writes when it returns",
                     "keep clients away from it; if it is gone for good, restart the members without --standby-of"));
         }
         metrics.with("althing_standby_report_age_seconds", "").forEach((labels, seconds) -> {
             String standby = MetricsSample.valueOf(labels, "standby");
             String text = "the standby " + standby + " last reported " + seconds.longValue() + " s ago";
-            all.add(
-                    seconds > BEHIND_SECONDS_MAX
-                            ? Finding.warning(CHECK, CLUSTER, text, STATUS)
-                            : Finding.ok(CHECK, CLUSTER, text));
+            all.add(seconds > BEHIND_SECONDS_MAX ? STANDBY.warning(text, STATUS) : STANDBY.ok(text));
         });
         // A standby that has stopped still reports.
         metrics.with("althing_standby_reported_lag_seconds", "").forEach((labels, seconds) -> {
             if (seconds > BEHIND_SECONDS_MAX) {
                 String text = "the standby " + MetricsSample.valueOf(labels, "standby")
                         + " has stopped or is slow: it is " + seconds.longValue() + " s behind";
-                all.add(Finding.warning(CHECK, CLUSTER, text, STATUS));
+                all.add(STANDBY.warning(text, STATUS));
             }
         });
         return all;
@@ -93,9 +87,7 @@ final class StandbyCheck {
         List<Finding> all = new ArrayList<>(List.of(progress(metrics)));
         long mismatches = (long) metrics.sum("althing_standby_mismatches_total");
         if (mismatches > 0) {
-            all.add(Finding.warning(
-                    CHECK,
-                    CLUSTER,
+            all.add(STANDBY.warning(
                     "the primary's log has led to another state here; number of times: " + mismatches,
                     "a restore of the backup may be wrong too: run the same version at both sites, and"
                             + " run `ctl backup drill`"));
@@ -103,11 +95,10 @@ final class StandbyCheck {
         for (MemberReport member : members) {
             if (member.metrics().has("althing_site_role")
                     && member.metrics().sum("althing_standby_source_configured") == 0) {
-                all.add(Finding.warning(
-                        CHECK,
-                        member.name(),
-                        "it has no --standby-of, so the standby falls behind while this member leads",
-                        "restart it with the --standby-of of the other members"));
+                all.add(Finding.about(CHECK, member.name())
+                        .warning(
+                                "it has no --standby-of, so the standby falls behind while this member leads",
+                                "restart it with the --standby-of of the other members"));
             }
         }
         return all;
@@ -116,25 +107,23 @@ final class StandbyCheck {
     private static Finding progress(MetricsSample metrics) {
         double lag = metrics.sum("althing_standby_lag_seconds");
         if (metrics.sum("althing_standby_diverged") > 0) {
-            return Finding.failed(CHECK, CLUSTER, "the data of this standby differs from the primary's", STATUS);
+            return STANDBY.failed("the data of this standby differs from the primary's", STATUS);
         }
         if (metrics.sum("althing_standby_stopped") > 0) {
-            return Finding.failed(
-                    CHECK,
-                    CLUSTER,
+            return STANDBY.failed(
                     "this standby has stopped, and may hold the only copy of some writes",
                     "`ctl standby status` at the standby shows the cause and your choices");
         }
         if (lag < 0) {
-            return Finding.failed(CHECK, CLUSTER, "this standby has no copy of its source yet", STATUS);
+            return STANDBY.failed("this standby has no copy of its source yet", STATUS);
         }
         String text = "this standby is at most " + MetricsSample.time(lag) + " behind its source";
         if (lag > BEHIND_SECONDS_MAX) {
-            return Finding.failed(CHECK, CLUSTER, text, STATUS);
+            return STANDBY.failed(text, STATUS);
         }
         if (metrics.sum("althing_standby_source_failing") > 0) {
-            return Finding.warning(CHECK, CLUSTER, "this standby cannot read from its source", STATUS);
+            return STANDBY.warning("this standby cannot read from its source", STATUS);
         }
-        return Finding.ok(CHECK, CLUSTER, text);
+        return STANDBY.ok(text);
     }
 }

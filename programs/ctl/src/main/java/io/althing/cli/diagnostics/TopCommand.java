@@ -6,6 +6,7 @@ import io.althing.cli.command.CtlCommand;
 import io.althing.cli.terminal.ByteSize;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
+import io.althing.cli.terminal.ShutdownHooks;
 import io.althing.cli.terminal.TextTable;
 import io.althing.client.admin.ClusterMember;
 import io.althing.client.admin.MemberStatus;
@@ -286,11 +287,7 @@ public final class TopCommand extends CtlCommand {
         public void close() {
             if (isUsed) {
                 leave();
-                try {
-                    Runtime.getRuntime().removeShutdownHook(hook);
-                } catch (IllegalStateException _) {
-                    // The JVM is shutting down, so the shutdown hook is already running and cannot be removed.
-                }
+                ShutdownHooks.cancel(hook);
             }
         }
     }

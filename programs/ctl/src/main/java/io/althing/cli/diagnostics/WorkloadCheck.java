@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
+import java.util.function.BinaryOperator;
 
 /// The checks of `doctor` for the applications that use the cluster, such as failing service
 /// instances and lagging consumers. Metrics that name a service, a topic, a group or a user require
@@ -44,141 +45,109 @@ final class WorkloadCheck {
 
     private void services() {
         report(
-                "althing_service_failing_instances",
-                "service",
+                merged("althing_service_failing_instances", "service", Math::max),
                 0,
-                (service, count) -> Finding.warning(
-                        "instances",
-                        service,
-                        count.longValue() + " instance(s) of this service fail a health check",
-                        "`ctl services show SERVICE` shows the checks and their output"));
+                (service, count) -> Finding.about("instances", service)
+                        .warning(
+                                count.longValue() + " instance(s) of this service fail a health check",
+                                "`ctl services show SERVICE` shows the checks and their output"));
         report(
-                "althing_datacenter_age_seconds",
-                "datacenter",
+                merged("althing_datacenter_age_seconds", "datacenter", Math::max),
                 COPY_AGE_WARNING_SECONDS,
-                (name, age) -> Finding.warning(
-                        "datacenter",
-                        name,
-                        "the local copy of its services is out of date: it is " + time(age) + " old",
-                        "check that the members of that data centre are running, and that this"
-                                + " cluster's leader can reach them"));
+                (name, age) -> Finding.about("datacenter", name)
+                        .warning(
+                                "the local copy of its services is out of date: it is " + time(age) + " old",
+                                "check that the members of that data centre are running, and that this"
+                                        + " cluster's leader can reach them"));
     }
 
     private void migrations() {
         // A member that is behind has old reports, so the youngest report counts.
-        Map<String, Double> ages = new TreeMap<>();
-        Map<String, Double> strays = new TreeMap<>();
-        Map<String, Double> stops = new TreeMap<>();
-        for (MemberReport member : members) {
-            member.metrics()
-                    .with("althing_migration_report_age_seconds", "")
-                    .forEach((labels, age) -> ages.merge(MetricsSample.valueOf(labels, "name"), age, Math::min));
-            member.metrics()
-                    .with("althing_migration_stopped", "")
-                    .forEach((labels, stop) -> stops.merge(MetricsSample.valueOf(labels, "name"), stop, Math::max));
-            member.metrics()
-                    .with("althing_migration_stray_writes", "")
-                    .forEach((labels, count) -> strays.merge(MetricsSample.valueOf(labels, "name"), count, Math::max));
-        }
+        var ages = merged("althing_migration_report_age_seconds", "name", Math::min);
+        var stops = merged("althing_migration_stopped", "name", Math::max);
+        var strays = merged("althing_migration_stray_writes", "name", Math::max);
         ages.forEach((name, age) -> {
+            var topic = Finding.about("migration", name);
             if (stops.getOrDefault(name, 0.0) > 0) {
-                findings.add(Finding.failed(
-                        "migration",
-                        name,
+                findings.add(topic.failed(
                         "this migration has stopped, because one side is empty, older or another system",
                         "`ctl migrate status` shows your choices"));
             } else if (age > FOLLOWER_SILENCE_SECONDS) {
-                findings.add(Finding.warning(
-                        "migration",
-                        name,
+                findings.add(topic.warning(
                         "the follower of this migration has not reported for " + time(age),
                         "start `ctl migrate follow` again, or give the migration up"
                                 + " with `ctl migrate finish --force`"));
             } else if (strays.getOrDefault(name, 0.0) > 0) {
-                findings.add(Finding.warning(
-                        "migration",
-                        name,
+                findings.add(topic.warning(
                         "clients have written to the source of this migration after the switch",
                         "`ctl migrate status` names their writes"));
             } else {
-                findings.add(Finding.ok("migration", name, "the follower of this migration is running"));
+                findings.add(topic.ok("the follower of this migration is running"));
             }
         });
     }
 
     private void messages(Instant now) {
         report(
-                "althing_group_dead_letters",
-                "group",
+                merged("althing_group_dead_letters", "group", Math::max),
                 0,
-                (group, count) -> Finding.warning(
-                        "dead-letters",
-                        group,
-                        "its consumers could not process " + count.longValue() + " message(s)",
-                        "read them with `ctl topic read GROUP.dead-letters`, fix the consumer, then"
-                                + " `ctl group replay GROUP TOPIC`"));
-        Map<String, Double> waits = new TreeMap<>();
-        members.forEach(member -> member.metrics()
-                .with("althing_group_oldest_message_timestamp_seconds", "")
-                .forEach((labels, stored) ->
-                        waits.merge(MetricsSample.valueOf(labels, "group"), now.getEpochSecond() - stored, Math::max)));
+                (group, count) -> Finding.about("dead-letters", group)
+                        .warning(
+                                "its consumers could not process " + count.longValue() + " message(s)",
+                                "read them with `ctl topic read GROUP.dead-letters`, fix the consumer, then"
+                                        + " `ctl group replay GROUP TOPIC`"));
+        var waits = merged("althing_group_oldest_message_timestamp_seconds", "group", Math::min);
+        waits.replaceAll((_, stored) -> now.getEpochSecond() - stored);
         report(
                 waits,
                 (double) WAIT_WARNING.toSeconds(),
-                (group, seconds) -> Finding.warning(
-                        "consumer-lag",
-                        group,
-                        "its consumers are behind: the oldest message has waited for " + time(seconds),
-                        "check that the consumers are running, or start more of them; `ctl group list`"
-                                + " shows how many messages are waiting"));
+                (group, seconds) -> Finding.about("consumer-lag", group)
+                        .warning(
+                                "its consumers are behind: the oldest message has waited for " + time(seconds),
+                                "check that the consumers are running, or start more of them; `ctl group list`"
+                                        + " shows how many messages are waiting"));
         report(
-                "althing_topic_quota_used",
-                "topic",
+                merged("althing_topic_quota_used", "topic", Math::max),
                 QUOTA_WARNING,
-                (topic, share) -> Finding.warning(
-                        "topic-quota",
-                        topic,
-                        "the topic is nearly full: it uses " + Math.round(100 * share) + " % of its quota",
-                        "raise the quota with `ctl topic quota`, or shorten the retention with `ctl"
-                                + " topic retention`; a full topic rejects new messages"));
+                (topic, share) -> Finding.about("topic-quota", topic)
+                        .warning(
+                                "the topic is nearly full: it uses " + Math.round(100 * share) + " % of its quota",
+                                "raise the quota with `ctl topic quota`, or shorten the retention with `ctl"
+                                        + " topic retention`; a full topic rejects new messages"));
     }
 
     private void others() {
         report(
-                "althing_transactions_stuck_branches",
-                "",
+                merged("althing_transactions_stuck_branches", "", Math::max),
                 0,
-                (_, count) -> Finding.warning(
-                        "transactions",
-                        "cluster",
-                        count.longValue() + " branch(es) of transactions are stuck, because the calls to their"
-                                + " participants keep failing",
-                        "`ctl tx list --stuck` shows them; repair the participant, or finish the branch with"
-                                + " `ctl tx resolve`"));
+                (_, count) -> Finding.about("transactions", "cluster")
+                        .warning(
+                                count.longValue() + " branch(es) of transactions are stuck, because the calls to their"
+                                        + " participants keep failing",
+                                "`ctl tx list --stuck` shows them; repair the participant, or finish the branch with"
+                                        + " `ctl tx resolve`"));
         report(
-                "althing_user_slowed_recently",
-                "user",
+                merged("althing_user_slowed_recently", "user", Math::max),
                 0,
-                (user, count) -> Finding.warning(
-                        "limits",
-                        user,
-                        "this user has hit a limit: " + count.longValue()
-                                + " request(s) were recently delayed or refused",
-                        "`ctl limit usage` shows which limit; slow the client down, or raise the limit"
-                                + " with `ctl limit set`"));
+                (user, count) -> Finding.about("limits", user)
+                        .warning(
+                                "this user has hit a limit: " + count.longValue()
+                                        + " request(s) were recently delayed or refused",
+                                "`ctl limit usage` shows which limit; slow the client down, or raise the limit"
+                                        + " with `ctl limit set`"));
     }
 
-    /// Groups the samples of a metric by a label, and adds a finding for each group whose highest
-    /// value on any member exceeds the threshold.
-    private void report(String metric, String label, double threshold, BiFunction<String, Double, Finding> finding) {
+    /// Groups the samples of a metric by a label, and merges the values of all members.
+    private Map<String, Double> merged(String metric, String label, BinaryOperator<Double> merge) {
         Map<String, Double> values = new TreeMap<>();
         members.forEach(member -> member.metrics()
                 .with(metric, "")
-                .forEach((labels, value) -> values.merge(MetricsSample.valueOf(labels, label), value, Math::max)));
-        report(values, threshold, finding);
+                .forEach((labels, value) -> values.merge(MetricsSample.valueOf(labels, label), value, merge)));
+        return values;
     }
 
-    private void report(Map<String, Double> values, double threshold, BiFunction<String, Double, Finding> finding) {
+    /// Adds a finding for each of the highest values that exceed the threshold.
+private void report(Map<String, Double> values, double threshold, BiFunction<String, Double, Finding> finding) {
         values.entrySet().stream()
                 .filter(each -> each.getValue() > threshold)
                 .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))

@@ -1,5 +1,6 @@
 package io.althing.cli.local;
 
+import io.althing.cli.terminal.ShutdownHooks;
 import io.althing.cli.terminal.Terminal;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -117,7 +118,7 @@ public final class LauncherCommands {
             supervisor.stopAll();
             throw e;
         } finally {
-            cancel(onSignal);
+            ShutdownHooks.cancel(onSignal);
         }
     }
 
@@ -173,14 +174,6 @@ public final class LauncherCommands {
             supervisor.stopAll();
         } catch (IOException e) {
             err.println("althing: " + e);
-        }
-    }
-
-    private static void cancel(Thread shutdownHook) {
-        try {
-            Runtime.getRuntime().removeShutdownHook(shutdownHook);
-        } catch (IllegalStateException _) {
-            // A signal has already started the shutdown hook.
         }
     }
 

@@ -4,6 +4,7 @@ import io.althing.cli.command.Arguments;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.stack.StackArguments.Part;
 import io.althing.cli.terminal.Json;
+import io.althing.cli.terminal.ShutdownHooks;
 import io.althing.client.Althing;
 import io.althing.stacks.engine.ApplyResult;
 import io.althing.stacks.engine.Stack;
@@ -130,12 +131,8 @@ final class ApplyCommand extends StackCommand implements ApplyListener {
         @Override
         public void close() {
             closed.complete(true);
-            try {
-                if (hook != null) {
-                    Runtime.getRuntime().removeShutdownHook(hook);
-                }
-            } catch (IllegalStateException e) {
-                // The JVM is shutting down. The shutdown hook is already running, and will finish now.
+            if (hook != null) {
+                ShutdownHooks.cancel(hook);
             }
         }
     }

@@ -77,18 +77,18 @@ class ClusterDiagnosisTest {
     /// texts of checks that have passed.
     @Test
     void everyTextOfACheckHasAChineseTranslation() throws IOException {
-        var literal = Pattern.compile("(?s)//[^\\n]*|Finding\\s*\\.ok\\(|\"((?:\\\\.|[^\"\\\\])*+)\"|[()]");
+        var literal = Pattern.compile("(?s)//[^\\n]*|\\.ok\\(|\"((?:\\\\.|[^\"\\\\])*+)\"|[()]");
         List<String> texts = new ArrayList<>();
         try (Stream<Path> files = Files.list(Path.of("src/main/java/io/althing/cli/diagnostics"))) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 String source = Files.readString(file);
-                if (!source.matches("(?s).*Finding\\.(warning|failed|unknown)\\(.*")
+                if (!source.matches("(?s).*Finding\\.about\\(.*")
                         || file.endsWith("DoctorCommand.java")) {
                     continue;
                 }
                 int depthInOk = 0;
                 for (var token : literal.matcher(source).results().toList()) {
-                    if (token.group().startsWith("Finding")
+                    if (token.group().equals(".ok(")
                             || depthInOk > 0 && token.group().equals("(")) {
                         depthInOk++;
                     } else if (depthInOk > 0 && token.group().equals(")")) {

@@ -9,7 +9,6 @@ import io.althing.backup.SuccessorNotes;
 import io.althing.backup.storage.BackupStorage;
 import io.althing.client.rpc.CallMeter;
 import io.althing.client.rpc.ClientSettings;
-import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import io.althing.node.PrimarySource;
 import io.althing.node.encryption.FileCipher;
@@ -125,12 +124,11 @@ public final class SiteLinks implements AutoCloseable {
                 Runnable::run,
                 CallMeter.NONE));
         closers.push(rpc::close);
-        return new RemotePrimary(request -> rpc.call(
+        return new RemotePrimary(request -> rpc.read(
                         StandbysGrpc.getExchangeMethod(),
                         SiteMessage.newBuilder()
                                 .setContent(ByteString.copyFrom(request))
                                 .build(),
-                        RetryMode.READ,
                         response -> response.getContent().toByteArray())
                 .future());
     }

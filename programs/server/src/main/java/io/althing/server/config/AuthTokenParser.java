@@ -13,7 +13,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
@@ -75,16 +74,10 @@ final class AuthTokenParser {
         if (value == null) {
             return USUAL_LIFE;
         }
-        Matcher matcher = LIFE.matcher(value);
-        if (!matcher.matches()) {
+        if (!LIFE.matcher(value).matches()) {
             throw new UsageException(FLAG + " jwt has ttl=" + value + "; give it as 90s, 5m or 1h");
         }
-        long number = Long.parseLong(matcher.group(1));
-        return switch (matcher.group(2)) {
-            case "h" -> Duration.ofHours(number);
-            case "m" -> Duration.ofMinutes(number);
-            default -> Duration.ofSeconds(number);
-        };
+        return Duration.parse("PT" + value);
     }
 
     private static JwtOptions secret(Method method, String own, Duration life) throws UsageException, IOException {

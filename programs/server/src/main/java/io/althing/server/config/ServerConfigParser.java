@@ -15,7 +15,6 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -77,7 +76,7 @@ public final class ServerConfigParser {
         List<String> meeting = urls(Setting.DISCOVERY_ENDPOINTS);
         ClusterDiscoveryOptions discovery =
                 configErrors.parseOrNull(() -> ClusterDiscoveryOptions.of(settings, meeting));
-        Set<String> gates = FeatureGates.enabled(list(Setting.FEATURE_GATES), configErrors);
+        Set<String> gates = FeatureGates.enabled(settings.list(Setting.FEATURE_GATES), configErrors);
         ServerConfig config = new ServerConfig(
                 name,
                 new ServerConfig.Storage(directory, journalDirectory(directory), quota(directory), compaction()),
@@ -93,7 +92,8 @@ public final class ServerConfigParser {
                         isTrue(Setting.AUTO_REPAIR),
                         isTrue(Setting.FORCE_NEW_CLUSTER),
                         isTrue(Setting.ACCEPT_DATA_LOSS),
-                        SkipFlag.parse(list(Setting.SKIP_COMMAND), isTrue(Setting.FORCE_NEW_CLUSTER), configErrors)),
+                        SkipFlag.parse(
+                                settings.list(Setting.SKIP_COMMAND), isTrue(Setting.FORCE_NEW_CLUSTER), configErrors)),
                 new MemberOptions.Consensus(
                         Duration.ofMillis(heartbeat),
                         Duration.ofMillis(election),
@@ -114,12 +114,12 @@ public final class ServerConfigParser {
                 duration(Setting.WARNING_APPLY_DURATION, Duration.ZERO),
                 (int) number(Setting.FEATURE_LEVEL_MAX, FeatureLevel.FIRST, FeatureLevel.NEWEST),
                 clients(),
-                LogOptions.of(settings, list(Setting.LOG_OUTPUTS), configErrors),
+                LogOptions.of(settings, settings.list(Setting.LOG_OUTPUTS), configErrors),
                 tracing(name),
                 tls,
                 BackupOptions.of(settings, isTrue(Setting.ALLOW_PLAINTEXT), configErrors),
                 StandbyOptions.of(settings, isTrue(Setting.ALLOW_PLAINTEXT), configErrors),
-                EnabledProtocol.of(settings, list(Setting.PROTOCOLS), portOffset, tls, configErrors),
+                EnabledProtocol.of(settings, settings.list(Setting.PROTOCOLS), portOffset, tls, configErrors),
                 isTrue(Setting.ALLOW_PLAINTEXT));
         configErrors.throwIfAny();
         return config;
@@ -237,7 +237,7 @@ public final class ServerConfigParser {
     /// disables the quota.
     private StorageQuota quota(Path directory) {
         long bytes = number(Setting.QUOTA_BACKEND_BYTES, Long.MIN_VALUE, Long.MAX_VALUE);
-        Map<String, Long> features = FeatureQuotas.parse(list(Setting.FEATURE_QUOTA_BYTES), configErrors);
+        Map<String, Long> features = FeatureQuotas.parse(settings.list(Setting.FEATURE_QUOTA_BYTES), configErrors);
         DiskBudget budget = DiskBudget.of(new LocalDisk(), directory);
         // The minimum keeps `6m`, meant as six months, from deleting the log.
         Duration auditMin = Duration.ofSeconds(Long.getLong(HistoryRetention.SECONDS_PROPERTY, 86_400));
@@ -263,8 +263,8 @@ public final class ServerConfigParser {
                 urls(Setting.LISTEN_METRICS_URLS),
                 isTrue(Setting.ENABLE_GRPC_GATEWAY),
                 choice(Setting.METRICS, "basic", "extensive").equals("extensive"),
-                list(Setting.CORS),
-                list(Setting.HOST_WHITELIST),
+                settings.list(Setting.CORS),
+                settings.list(Setting.HOST_WHITELIST),
                 (int) Math.min(number(Setting.MAX_CONCURRENT_STREAMS, 1, 1L << 32), Integer.MAX_VALUE),
                 rangeBytes(Setting.MAX_RANGE_BYTES),
                 rangeBytes(Setting.MAX_RANGES_BYTES),
@@ -307,26 +307,12 @@ public final class ServerConfigParser {
         return new CompactionPolicy.Periodic(duration(Setting.AUTO_COMPACTION_RETENTION, Duration.ofSeconds(1)));
     }
 
-    private List<String> list(Setting setting) {
-        return Arrays.stream(settings.value(setting).split(",", -1))
-                .map(String::trim)
-                .filter(each -> !each.isEmpty())
-                .distinct()
-                .toList();
-    }
-
     private List<String> urls(Setting setting) {
-        List<String> given = list(setting);
+        List<String> given = settings.list(setting);
         if (given.isEmpty() && !setting.defaultValue.isEmpty()) {
             configErrors.add("--" + setting.flag + " must not be empty");
         }
-        List<String> urls = new ArrayList<>();
-        for (String url : given) {
-            if (isUrl(setting, url)) {
-                urls.add(url);
-            }
-        }
-        return urls;
+        return new ArrayList<>(given.stream().filter(url -> isUrl(setting, url)).toList());
     }
 
     private boolean isUrl(Setting setting, String url) {

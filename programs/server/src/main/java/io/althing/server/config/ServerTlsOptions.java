@@ -4,7 +4,6 @@ import io.althing.node.environment.Peer;
 import io.althing.server.tls.TlsOptions;
 import java.nio.file.Path;
 import java.security.NoSuchAlgorithmException;
-import java.util.Arrays;
 import java.util.List;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -22,8 +21,16 @@ public record ServerTlsOptions(
 
     /// The TLS flags that exist in two versions, one for client connections and one for peer
     /// connections.
-    private enum ListenerFlags {
-        CLIENTS(
+    private record ListenerFlags(
+            String side,
+            Setting listen,
+            Setting certificate,
+            Setting key,
+            Setting authorities,
+            Setting authenticate,
+            Setting revoked,
+            Setting self) {
+        static final ListenerFlags CLIENTS = new ListenerFlags(
                 "client",
                 Setting.LISTEN_CLIENT_URLS,
                 Setting.CERT_FILE,
@@ -31,8 +38,8 @@ public record ServerTlsOptions(
                 Setting.TRUSTED_CA_FILE,
                 Setting.CLIENT_CERT_AUTH,
                 Setting.CLIENT_CRL_FILE,
-                Setting.AUTO_TLS),
-        PEERS(
+                Setting.AUTO_TLS);
+        static final ListenerFlags PEERS = new ListenerFlags(
                 "peer",
                 Setting.LISTEN_PEER_URLS,
                 Setting.PEER_CERT_FILE,
@@ -41,34 +48,6 @@ public record ServerTlsOptions(
                 Setting.PEER_CLIENT_CERT_AUTH,
                 Setting.PEER_CRL_FILE,
                 Setting.PEER_AUTO_TLS);
-
-        final String side;
-        final Setting listen;
-        final Setting certificate;
-        final Setting key;
-        final Setting authorities;
-        final Setting authenticate;
-        final Setting revoked;
-        final Setting self;
-
-        ListenerFlags(
-                String side,
-                Setting listen,
-                Setting certificate,
-                Setting key,
-                Setting authorities,
-                Setting authenticate,
-                Setting revoked,
-                Setting self) {
-            this.side = side;
-            this.listen = listen;
-            this.certificate = certificate;
-            this.key = key;
-            this.authorities = authorities;
-            this.authenticate = authenticate;
-            this.revoked = revoked;
-            this.self = self;
-        }
     }
 
     /// Parses the TLS settings.
@@ -118,11 +97,11 @@ public record ServerTlsOptions(
             TlsOptions.@Nullable TrustOptions trustOptions)
             throws UsageException {
         if (own != null) {
-            if (listenerFlags == ListenerFlags.PEERS && trustOptions == null) {
+            if (listenerFlags.equals(ListenerFlags.PEERS) && trustOptions == null) {
                 throw new UsageException("--peer-cert-file needs --peer-trusted-ca-file: without it members "
                         + "would accept connections from anyone (--peer-auto-tls allows that)");
             }
-            if (listenerFlags == ListenerFlags.PEERS
+            if (listenerFlags.equals(ListenerFlags.PEERS)
                     && settings.isTrue(listenerFlags.authenticate)
                     && urls.stream().noneMatch(url -> Peer.Endpoint.of(url).isEncrypted())) {
                 throw new UsageException(
@@ -131,13 +110,13 @@ public record ServerTlsOptions(
             TlsOptions.KeyFiles dialling = pair(settings, Setting.PEER_CLIENT_CERT_FILE, Setting.PEER_CLIENT_KEY_FILE);
             return new TlsOptions(
                     own,
-                    listenerFlags == ListenerFlags.PEERS && dialling != null ? dialling : own,
+                    listenerFlags.equals(ListenerFlags.PEERS) && dialling != null ? dialling : own,
                     trustOptions,
                     null,
                     protocols);
         }
         if (settings.isTrue(listenerFlags.self)) {
-            if (trustOptions != null && listenerFlags == ListenerFlags.PEERS) {
+            if (trustOptions != null && listenerFlags.equals(ListenerFlags.PEERS)) {
                 throw new UsageException("--peer-trusted-ca-file with --peer-auto-tls: members that sign their own "
                         + "certificates have none from an authority; give --peer-cert-file and --peer-key-file");
             }
@@ -177,10 +156,10 @@ public record ServerTlsOptions(
             throws UsageException {
         String authorities = settings.value(listenerFlags.authorities);
         String revoked = settings.value(listenerFlags.revoked);
-        boolean isPeer = listenerFlags == ListenerFlags.PEERS;
+        boolean isPeer = listenerFlags.equals(ListenerFlags.PEERS);
         Setting hostRow = isPeer ? Setting.PEER_CERT_ALLOWED_HOSTNAME : Setting.CLIENT_CERT_ALLOWED_HOSTNAME;
-        List<String> hosts = list(settings.value(hostRow));
-        List<String> names = isPeer ? list(settings.value(Setting.PEER_CERT_ALLOWED_CN)) : List.of();
+        List<String> hosts = settings.list(hostRow);
+        List<String> names = isPeer ? settings.list(Setting.PEER_CERT_ALLOWED_CN) : List.of();
         if (!hosts.isEmpty() && !names.isEmpty()) {
             throw new UsageException("--peer-cert-allowed-cn and --peer-cert-allowed-hostname exclude each other");
         }
@@ -227,7 +206,7 @@ public record ServerTlsOptions(
         if (min > max) {
             throw new UsageException("--tls-min-version TLS1." + min + " is above --tls-max-version TLS1." + max);
         }
-        List<String> suites = list(settings.value(Setting.CIPHER_SUITES)).stream()
+        List<String> suites = settings.list(Setting.CIPHER_SUITES).stream()
                 .map(ServerTlsOptions::suite)
                 .toList();
         if (min > 2 && !suites.isEmpty()) {
@@ -270,12 +249,5 @@ public record ServerTlsOptions(
             case "TLS1.3" -> 3;
             default -> throw new UsageException("--" + setting.flag + " must be TLS1.2 or TLS1.3, not " + value);
         };
-    }
-
-    private static List<String> list(String value) {
-        return Arrays.stream(value.split(",", -1))
-                .map(String::trim)
-                .filter(each -> !each.isEmpty())
-                .toList();
     }
 }

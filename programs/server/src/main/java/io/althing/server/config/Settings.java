@@ -4,6 +4,7 @@ import io.althing.api.mapping.Spelling;
 import io.althing.platform.settings.PathSetting;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
@@ -147,6 +148,14 @@ public final class Settings {
 
     boolean isGiven(Setting setting) {
         return given.containsKey(setting);
+    }
+
+    List<String> list(Setting setting) {
+        return Arrays.stream(value(setting).split(",", -1))
+                .map(String::trim)
+                .filter(each -> !each.isEmpty())
+                .distinct()
+                .toList();
     }
 
     /// Returns the flags of etcd that were given but have no effect, as a map from name to value.

@@ -76,15 +76,19 @@ public final class ClusterOverview implements AutoCloseable {
     ///
     /// @param metrics supplies the text of this member's metrics page
     /// @param activity supplies the recent activity of this member as JSON
-    public static ClusterOverview of(
+    public ClusterOverview(
             Member member,
             NettyPeerNetwork network,
             Supplier<String> metrics,
             Supplier<String> activity,
             ProtocolTraffic traffic,
             InstantSource clock) {
-        MemberOverview memberOverview = new MemberOverview(member, network);
-        Function<MemberInfoRequest.Topic, String> own = topic -> switch (topic) {
+        this.member = member;
+        this.clusterId = network.identity().clusterId();
+        this.calls = network::newQueryClient;
+        this.clock = clock;
+        this.memberOverview = new MemberOverview(member, network);
+        this.own = topic -> switch (topic) {
             case STATUS -> JsonTrees.write(memberOverview.status());
             case METRICS -> metrics.get();
             case ACTIVITY -> activity.get();
@@ -92,21 +96,6 @@ public final class ClusterOverview implements AutoCloseable {
             case CLIENTS -> JsonRecords.write(traffic.clients());
         };
         network.memberInfoSource(own);
-        return new ClusterOverview(member, memberOverview, own, network, clock);
-    }
-
-    private ClusterOverview(
-            Member member,
-            MemberOverview memberOverview,
-            Function<MemberInfoRequest.Topic, String> own,
-            NettyPeerNetwork network,
-            InstantSource clock) {
-        this.member = member;
-        this.memberOverview = memberOverview;
-        this.own = own;
-        this.clusterId = network.identity().clusterId();
-        this.calls = network::newQueryClient;
-        this.clock = clock;
     }
 
     /// Returns the status of all members as JSON. The field `now` is always the time of this call,

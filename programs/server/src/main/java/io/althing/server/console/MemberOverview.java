@@ -70,13 +70,12 @@ public final class MemberOverview {
         out.put("liveBytes", size.liveBytes());
         out.put("fileBytes", size.fileBytes());
         out.put("compactedRevision", store.compactedRevision());
-        ArrayNode alarms = JsonTrees.array();
+        ArrayNode alarms = out.putArray("alarms");
         store.alarms().forEach(memberAlarm -> {
             alarms.addObject()
                     .put("member", Long.toHexString(memberAlarm.memberId()))
                     .put("kind", AlthingMetrics.alarmName(memberAlarm.kind()));
         });
-        out.set("alarms", alarms);
     }
 
     private static void campaigns(ObjectNode out, ElectionMetrics electionMetrics) {

@@ -2,7 +2,6 @@ package io.althing.server.console;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -13,13 +12,10 @@ final class SharedResult<T> {
     private final long freshNanos;
     private final Supplier<T> compute;
 
-    /// Guards the fields below.
-    private final ReentrantLock lock = new ReentrantLock();
-
-    @GuardedBy("lock")
+    @GuardedBy("this")
     private @Nullable T last;
 
-    @GuardedBy("lock")
+    @GuardedBy("this")
     private long lastNanos;
 
     SharedResult(Duration fresh, Supplier<T> compute) {
@@ -27,16 +23,11 @@ final class SharedResult<T> {
         this.compute = compute;
     }
 
-    T get() {
-        lock.lock();
-        try {
-            if (last == null || System.nanoTime() - lastNanos > freshNanos) {
-                last = compute.get();
-                lastNanos = System.nanoTime();
-            }
-            return last;
-        } finally {
-            lock.unlock();
+    synchronized T get() {
+        if (last == null || System.nanoTime() - lastNanos > freshNanos) {
+            last = compute.get();
+            lastNanos = System.nanoTime();
         }
+        return last;
     }
 }

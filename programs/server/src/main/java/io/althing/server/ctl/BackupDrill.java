@@ -84,15 +84,11 @@ final class BackupDrill {
 
     private String run(FlagValues flagValues) throws IOException, MemberStartException {
         long beganNanos = System.nanoTime();
-        Map<String, String> identity = new TreeMap<>(Map.of(
-                "name",
-                "drill",
-                "initial-cluster",
-                "drill=" + PEER_URL,
-                "initial-advertise-peer-urls",
-                PEER_URL,
-                "initial-cluster-token",
-                UUID.randomUUID().toString()));
+        Map<String, String> identity = new TreeMap<>(Map.ofEntries(
+                Map.entry("name", "drill"),
+                Map.entry("initial-cluster", "drill=" + PEER_URL),
+                Map.entry("initial-advertise-peer-urls", PEER_URL),
+                Map.entry("initial-cluster-token", UUID.randomUUID().toString())));
         String parent = flagValues.value("work-dir", System.getProperty("java.io.tmpdir"));
         long recoveredNanos;
         try (TemporaryFolder folder = TemporaryFolder.create(Path.of(parent), "althing-drill")) {

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -23,7 +22,7 @@ final class FlagCommand implements Callable<Integer> {
     private final Terminal terminal;
     private final List<Flag> declared;
     private final Action action;
-    private @Nullable CommandLine line;
+    private final CommandSpec spec = CommandSpec.wrapWithoutInspection(this);
 
     /// The body of a command. It returns the text to print.
     interface Action {
@@ -69,8 +68,7 @@ final class FlagCommand implements Callable<Integer> {
     ///     empty if the command has none
     static CommandLine of(
             Terminal terminal, String name, String description, String plain, List<Flag> flags, Action action) {
-        FlagCommand command = new FlagCommand(terminal, flags, action);
-        CommandSpec spec = CommandSpec.wrapWithoutInspection(command).name(name);
+        CommandSpec spec = new FlagCommand(terminal, flags, action).spec.name(name);
         spec.usageMessage().description(description);
         spec.addOption(OptionSpec.builder("-h", "--help")
                 .usageHelp(true)
@@ -86,9 +84,7 @@ final class FlagCommand implements Callable<Integer> {
                     .arity("0..*")
                     .build());
         }
-        CommandLine line = new CommandLine(spec);
-        command.line = line;
-        return line;
+        return new CommandLine(spec);
     }
 
     @Override
@@ -104,9 +100,7 @@ final class FlagCommand implements Callable<Integer> {
     }
 
     private FlagValues arguments() {
-        if (line == null) {
-            throw new IllegalStateException("a command is run by its line");
-        }
+        CommandLine line = spec.commandLine();
         Map<String, String> flags = new TreeMap<>();
         for (Flag each : declared) {
             if (!terminal.variable(each.variable).isEmpty()) {

@@ -1,8 +1,9 @@
 package io.althing.server.ctl;
 
+import io.althing.cli.command.Argument;
+import io.althing.cli.command.ArgumentGroup;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.CommandFailure;
-import io.althing.cli.command.HasArguments;
 import io.althing.cli.terminal.ByteSize;
 import io.althing.cli.terminal.Json;
 import io.althing.cli.terminal.Terminal;
@@ -20,54 +21,45 @@ import java.util.stream.Collectors;
 
 /// The command `snapshot status`. It prints the same values about a snapshot file as etcdctl, in
 /// the same formats. Files from etcd before 3.6 have no version.
-final class SnapshotStatusCommand implements Callable<Integer>, HasArguments {
+final class SnapshotStatusCommand extends ArgumentGroup implements Callable<Integer> {
     private final Terminal terminal;
-    private Path file = Path.of("");
-
-    private String form = "simple";
-    private String secretKeys;
-    private boolean acceptsUnencrypted;
+    private final Argument<Path> file = parameter("FILE", "", Path.class);
+    private final Argument<String> form = option(
+            "-w,--write-out,-o,--output",
+            "simple|table|json|yaml",
+            "output format; simple by default, human is an alias of it",
+            "simple");
+    private final Argument<String> secretKeys = option(
+            "--" + KeyFlags.SECRET_KEYS.name(), KeyFlags.SECRET_KEYS.label(), KeyFlags.SECRET_KEYS.description());
+    private final Argument<Boolean> acceptsUnencrypted =
+            flag("--" + KeyFlags.ALLOW_UNENCRYPTED.name(), KeyFlags.ALLOW_UNENCRYPTED.description());
 
     SnapshotStatusCommand(Terminal terminal) {
         this.terminal = terminal;
-        this.secretKeys = terminal.variable(KeyFlags.SECRET_KEYS.variable());
+        secretKeys.set(terminal.variable(KeyFlags.SECRET_KEYS.variable()));
     }
 
     @Override
     public void declare(Arguments arguments) {
         arguments.name("status", "Verify a snapshot of Althing or etcd, and show its revision and size.");
-        arguments.parameter("FILE", "", Path.class, value -> file = value);
-        arguments.option(
-                "-w,--write-out,-o,--output",
-                "simple|table|json|yaml",
-                "output format; simple by default, human is an alias of it",
-                value -> form = value);
-        arguments.option(
-                "--" + KeyFlags.SECRET_KEYS.name(),
-                KeyFlags.SECRET_KEYS.label(),
-                KeyFlags.SECRET_KEYS.description(),
-                value -> secretKeys = value);
-        arguments.flag(
-                "--" + KeyFlags.ALLOW_UNENCRYPTED.name(),
-                KeyFlags.ALLOW_UNENCRYPTED.description(),
-                value -> acceptsUnencrypted = value);
+        super.declare(arguments);
         arguments.help();
     }
 
     @Override
     public Integer call() {
-        if (!List.of("simple", "human", "table", "json", "yaml").contains(form)) {
-            throw CommandFailure.misused("-w is simple, table, json or yaml, not " + form);
+        if (!List.of("simple", "human", "table", "json", "yaml").contains(form.get())) {
+            throw CommandFailure.misused("-w is simple, table, json or yaml, not " + form.get());
         }
         SnapshotSummary summary;
         try {
-            summary = verify(KeyFlags.cipher(secretKeys, acceptsUnencrypted));
+            summary = verify(KeyFlags.cipher(secretKeys.get(), acceptsUnencrypted.get()));
         } catch (IOException e) {
             throw CommandFailure.failed(FileErrors.explain(e));
         }
         terminal.out()
                 .println(
-                        switch (form) {
+                        switch (form.get()) {
                             case "json" -> json(summary).toString();
                             case "yaml" -> Yaml.of(json(summary));
                             case "table" -> table(summary);
@@ -80,17 +72,17 @@ final class SnapshotStatusCommand implements Callable<Integer>, HasArguments {
     }
 
     private SnapshotSummary verify(FileCipher cipher) throws IOException {
-        if (!EncryptedSnapshot.isEncrypted(file)) {
-            cipher.checkUnencrypted(file.toString());
-            SnapshotSummary summary = SnapshotSummary.of(file);
-            if (SnapshotFile.hasHash(file)) {
-                SnapshotFile.verify(file);
+        if (!EncryptedSnapshot.isEncrypted(file.get())) {
+            cipher.checkUnencrypted(file.get().toString());
+            SnapshotSummary summary = SnapshotSummary.of(file.get());
+            if (SnapshotFile.hasHash(file.get())) {
+                SnapshotFile.verify(file.get());
             }
             return summary;
         }
         try (TemporaryFolder folder = TemporaryFolder.create("althing-snapshot")) {
             Path decrypted = folder.path().resolve("snapshot.db");
-            EncryptedSnapshot.of(file).decrypt(cipher, decrypted);
+            EncryptedSnapshot.of(file.get()).decrypt(cipher, decrypted);
             return SnapshotSummary.of(decrypted);
         }
     }

@@ -1,6 +1,7 @@
 package io.althing.server.ctl;
 
 import io.althing.cli.local.ClusterFolder;
+import io.althing.cli.terminal.ShutdownHooks;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -45,12 +46,8 @@ final class TemporaryFolder implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        try {
-            Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (IllegalStateException _) {
-            // The process is ending, and the hook deletes the folder.
-            return;
+        if (ShutdownHooks.cancel(hook)) {
+            ClusterFolder.deleteTree(path);
         }
-        ClusterFolder.deleteTree(path);
     }
 }

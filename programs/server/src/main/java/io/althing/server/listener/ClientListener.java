@@ -149,7 +149,7 @@ public final class ClientListener implements AutoCloseable {
         var metricsAccess = new MetricsAccess(protocols.context());
         var scrapes = protocols.context().newRequestQueue("metrics", 1, SCRAPES_WAITING_MAX);
         HttpPages pages = new HttpPages(member, version, page, scrapes, metricsAccess, etcdMetrics);
-        ClusterOverview clusterOverview = ClusterOverview.of(
+        ClusterOverview clusterOverview = new ClusterOverview(
                 member, network, page::text, protocols::activityJson, protocols.traffic(), InstantSource.system());
         listener.clusterOverview = clusterOverview;
         JsonGateway gateway = config.clients().hasGateway() ? protocols.gateway() : null;
@@ -160,7 +160,7 @@ public final class ClientListener implements AutoCloseable {
                 gateway == null ? null : new ConsoleHandler(gateway, clusterOverview, metricsAccess),
                 protocols.httpRouter(),
                 member::isCaughtUp,
-                protocols.userMeters(),
+                protocols.context().userMeters(),
                 protocols.traffic(),
                 protocols.context().member().memory(HeapShare.WORK));
         try {

@@ -112,7 +112,8 @@ final class GrpcPorts {
                 .withChildOption(
                         ChannelOption.RECVBUF_ALLOCATOR, new AdaptiveRecvByteBufAllocator().maxMessagesPerRead(1))
                 .addTransportFilter(CoalescingBufferAllocator.transportFilter())
-                .addTransportFilter(UsageInterceptor.connections(protocols.userMeters()))
+                .addTransportFilter(
+                        UsageInterceptor.connections(protocols.context().userMeters()))
                 .addTransportFilter(ProtocolDetector.identifyingConnections())
                 .addTransportFilter(protocols.traffic().grpcConnections())
                 .directExecutor()

@@ -193,7 +193,7 @@ final class ProtocolListener {
                                 return;
                             }
                             accepted.add(channel);
-                            ClientMeter meter = protocols.userMeters().connect();
+                            ClientMeter meter = protocols.context().userMeters().connect();
                             protocols.traffic().connect(channel, meter).uses(counts);
                             begin(channel, url, endpoint, meter, running.protocol());
                         }))

@@ -15,7 +15,6 @@ import io.althing.platform.grpc.ErrorInterceptor;
 import io.althing.platform.metrics.MetricsSource;
 import io.althing.platform.permission.DeclaredRoute;
 import io.althing.platform.usage.UsageInterceptor;
-import io.althing.platform.usage.UserMeters;
 import io.althing.platform.usage.UserMetrics;
 import io.althing.server.config.EnabledProtocol;
 import io.althing.server.traffic.ProtocolTraffic;
@@ -28,7 +27,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -143,10 +141,6 @@ public final class RunningProtocols implements AutoCloseable {
         return traffic;
     }
 
-    UserMeters userMeters() {
-        return context.userMeters();
-    }
-
     private Stream<Protocol> protocols() {
         return all.stream().map(RunningProtocol::protocol);
     }
@@ -217,11 +211,6 @@ public final class RunningProtocols implements AutoCloseable {
 
     private long oldBytesOfAccount(long account) {
         return context.member().store().usage().oldBytesOfAccount(account);
-    }
-
-    /// Returns the future of [ProtocolContext#modulesReady].
-    public CompletableFuture<Void> modulesReady() {
-        return context.modulesReady();
     }
 
     /// Returns the recent activity of the member as JSON, or `{}` if no protocol reports any.

@@ -17,10 +17,9 @@ public final class DebugVars {
 
     public static String of(MemberStatus status) {
         ObjectNode vars = JsonTrees.object();
-        ArrayNode program = JsonTrees.array();
+        ArrayNode program = vars.putArray("cmdline");
         // Omit the arguments, because every client that can reach the port can read this page.
         program.add("althing");
-        vars.set("cmdline", program);
         if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
             vars.put("file_descriptor_limit", system.getMaxFileDescriptorCount());
         }

@@ -200,28 +200,16 @@ public final class EtcdMetrics implements MetricsSource {
     private void peers(PrometheusText out, NodeMetrics nodeMetrics) {
         String self = Long.toHexString(member.status().memberId());
         Map<MemberId, PeerTraffic> traffic = network.traffic();
-        byPeer(
-                out.counter("etcd_network_peer_sent_bytes_total", "Bytes to each peer."),
-                "To",
-                traffic,
-                each -> each.sentBytes);
-        byPeer(
-                out.counter("etcd_network_peer_received_bytes_total", "Bytes from each peer."),
-                "From",
-                traffic,
-                each -> each.receivedBytes);
-        byPeer(
-                out.counter("etcd_network_peer_sent_failures_total", "Messages that could not be sent."),
-                "To",
-                traffic,
-                each -> each.unsent);
-        byPeer(
-                out.counter(
-                        "etcd_network_peer_received_failures_total",
-                        "Connections from a peer that failed or had damaged messages."),
-                "From",
-                traffic,
-                each -> each.unreadable);
+        out.counter("etcd_network_peer_sent_bytes_total", "Bytes to each peer.");
+        byPeer(out, "To", traffic, each -> each.sentBytes);
+        out.counter("etcd_network_peer_received_bytes_total", "Bytes from each peer.");
+        byPeer(out, "From", traffic, each -> each.receivedBytes);
+        out.counter("etcd_network_peer_sent_failures_total", "Messages that could not be sent.");
+        byPeer(out, "To", traffic, each -> each.unsent);
+        out.counter(
+                "etcd_network_peer_received_failures_total",
+                "Connections from a peer that failed or had damaged messages.");
+        byPeer(out, "From", traffic, each -> each.unreadable);
         out.counter("etcd_server_heartbeat_send_failures_total", "A leader's heartbeats that could not be sent.")
                 .sample(traffic.values().stream()
                         .mapToLong(each -> each.unsentHeartbeats.sum())

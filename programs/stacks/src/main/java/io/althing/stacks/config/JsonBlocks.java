@@ -26,41 +26,35 @@ public final class JsonBlocks {
     private static final String FILE = "";
 
     /// For each type of block, the types of its nested blocks with their numbers of labels.
-    private static final Map<String, Map<String, Integer>> NESTED = Map.of(
-            FILE,
-            Map.ofEntries(
-                    Map.entry("terraform", 0),
-                    Map.entry("provider", 1),
-                    Map.entry("variable", 1),
-                    Map.entry("locals", 0),
-                    Map.entry("output", 1),
-                    Map.entry("resource", 2),
-                    Map.entry("data", 2),
-                    Map.entry("module", 1),
-                    Map.entry("moved", 0),
-                    Map.entry("import", 0),
-                    Map.entry("removed", 0),
-                    Map.entry("check", 1),
-                    Map.entry("ephemeral", 2),
-                    Map.entry("action", 2)),
-            "terraform",
-            Map.of("required_providers", 0, "backend", 1, "provider_meta", 1, "cloud", 0, "encryption", 0),
-            "variable",
-            Map.of("validation", 0),
-            "output",
-            Map.of("precondition", 0),
-            "resource",
-            Map.of("lifecycle", 0, "provisioner", 1, "connection", 0),
-            "data",
-            Map.of("lifecycle", 0),
-            "lifecycle",
-            Map.of("precondition", 0, "postcondition", 0),
-            "removed",
-            Map.of("lifecycle", 0, "provisioner", 1, "connection", 0),
-            "check",
-            Map.of("data", 2, "assert", 0),
-            "dynamic",
-            Map.of("content", 0));
+    private static final Map<String, Map<String, Integer>> NESTED = Map.ofEntries(
+            Map.entry(
+                    FILE,
+                    Map.ofEntries(
+                            Map.entry("terraform", 0),
+                            Map.entry("provider", 1),
+                            Map.entry("variable", 1),
+                            Map.entry("locals", 0),
+                            Map.entry("output", 1),
+                            Map.entry("resource", 2),
+                            Map.entry("data", 2),
+                            Map.entry("module", 1),
+                            Map.entry("moved", 0),
+                            Map.entry("import", 0),
+                            Map.entry("removed", 0),
+                            Map.entry("check", 1),
+                            Map.entry("ephemeral", 2),
+                            Map.entry("action", 2))),
+            Map.entry(
+                    "terraform",
+                    Map.of("required_providers", 0, "backend", 1, "provider_meta", 1, "cloud", 0, "encryption", 0)),
+            Map.entry("variable", Map.of("validation", 0)),
+            Map.entry("output", Map.of("precondition", 0)),
+            Map.entry("resource", Map.of("lifecycle", 0, "provisioner", 1, "connection", 0)),
+            Map.entry("data", Map.of("lifecycle", 0)),
+            Map.entry("lifecycle", Map.of("precondition", 0, "postcondition", 0)),
+            Map.entry("removed", Map.of("lifecycle", 0, "provisioner", 1, "connection", 0)),
+            Map.entry("check", Map.of("data", 2, "assert", 0)),
+            Map.entry("dynamic", Map.of("content", 0)));
 
     /// The types of block whose other properties belong to a provider.
     private static final Set<String> OF_PROVIDER = Set.of("resource", "data", "provider", "content");

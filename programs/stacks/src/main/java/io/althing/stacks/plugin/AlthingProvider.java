@@ -38,21 +38,14 @@ public final class AlthingProvider implements Provider {
     /// can supply a fake provider under this address.
     public static final String SOURCE = "althing.internal/althing/althing";
 
-    private static final Map<String, ManagedKind> KINDS = Map.of(
-            "althing_key",
-            new KeyKind(),
-            "althing_user",
-            new UserKind(),
-            "althing_role",
-            new RoleKind(),
-            "althing_service_instance",
-            new InstanceKind(),
-            "althing_config",
-            new ConfigKind(),
-            "althing_topic",
-            new TopicKind(),
-            "althing_consumer_group",
-            new GroupKind());
+    private static final Map<String, ManagedKind> KINDS = Map.ofEntries(
+            Map.entry("althing_key", new KeyKind()),
+            Map.entry("althing_user", new UserKind()),
+            Map.entry("althing_role", new RoleKind()),
+            Map.entry("althing_service_instance", new InstanceKind()),
+            Map.entry("althing_config", new ConfigKind()),
+            Map.entry("althing_topic", new TopicKind()),
+            Map.entry("althing_consumer_group", new GroupKind()));
     private static final ProviderSchema SCHEMA =
             new ProviderSchema(ProviderSettings.SCHEMA, schemas(false), schemas(true));
 

@@ -119,14 +119,14 @@ final class RoleKind implements ManagedKind {
         String from = keys.equals(Keys.all()) ? "" : keys.from().utf8();
         boolean prefix = keys.equals(Keys.prefix(from));
         Value absent = Value.nullOf(Type.STRING);
-        return Value.object(Map.of(
-                "access",
-                ManagedKind.word(permission.kind()),
-                "prefix",
-                prefix ? Value.of(from) : absent,
-                "key",
-                prefix ? absent : Value.of(from),
-                "range_end",
-                prefix || keys.end().isEmpty() ? absent : Value.of(keys.end().utf8())));
+        return Value.object(Map.ofEntries(
+                Map.entry("access", ManagedKind.word(permission.kind())),
+                Map.entry("prefix", prefix ? Value.of(from) : absent),
+                Map.entry("key", prefix ? absent : Value.of(from)),
+                Map.entry(
+                        "range_end",
+                        prefix || keys.end().isEmpty()
+                                ? absent
+                                : Value.of(keys.end().utf8()))));
     }
 }

@@ -27,19 +27,13 @@ import tfplugin6.Tfplugin6.StopProvider;
 final class PluginChannel implements AutoCloseable {
     private static final int MAX_MESSAGE_BYTES = 256 << 20;
     private static final Duration PROBE_LIMIT = Duration.ofSeconds(30);
-    private static final Map<String, String> NAMES_IN_5 = Map.of(
-            "GetProviderSchema",
-            "GetSchema",
-            "ValidateProviderConfig",
-            "PrepareProviderConfig",
-            "ValidateResourceConfig",
-            "ValidateResourceTypeConfig",
-            "ValidateDataResourceConfig",
-            "ValidateDataSourceConfig",
-            "ConfigureProvider",
-            "Configure",
-            "StopProvider",
-            "Stop");
+    private static final Map<String, String> NAMES_IN_5 = Map.ofEntries(
+            Map.entry("GetProviderSchema", "GetSchema"),
+            Map.entry("ValidateProviderConfig", "PrepareProviderConfig"),
+            Map.entry("ValidateResourceConfig", "ValidateResourceTypeConfig"),
+            Map.entry("ValidateDataResourceConfig", "ValidateDataSourceConfig"),
+            Map.entry("ConfigureProvider", "Configure"),
+            Map.entry("StopProvider", "Stop"));
 
     private final String name;
     private final PluginProcess process;

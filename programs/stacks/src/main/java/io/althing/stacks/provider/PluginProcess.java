@@ -50,13 +50,10 @@ public final class PluginProcess implements AutoCloseable {
                 .directory(directory.toAbsolutePath().toFile());
         Map<String, String> environment = builder.environment();
         environment.remove("PLUGIN_CLIENT_CERT");
-        environment.putAll(Map.of(
-                COOKIE.getKey(),
-                COOKIE.getValue(),
-                "PLUGIN_PROTOCOL_VERSIONS",
-                "5,6",
-                "PLUGIN_UNIX_SOCKET_DIR",
-                sockets.toString()));
+        environment.putAll(Map.ofEntries(
+                Map.entry(COOKIE.getKey(), COOKIE.getValue()),
+                Map.entry("PLUGIN_PROTOCOL_VERSIONS", "5,6"),
+                Map.entry("PLUGIN_UNIX_SOCKET_DIR", sockets.toString())));
         // Turn the provider's logs off. They are discarded anyway because they contain configuration values, and
         // the provider is faster without them.
         Stream.of("", "_PROTO", "_FRAMEWORK", "_HELPER_SCHEMA", "_MUX")

@@ -19,15 +19,11 @@ record TerraformData(RemoteStates states) implements Provider {
     private static final String TRIGGERS = "triggers_replace";
     private static final BlockSchema RESOURCE = new BlockSchema(
             0,
-            Map.of(
-                    "id",
-                    BlockSchema.Field.of(Type.STRING, "", BlockSchema.Flag.COMPUTED),
-                    "input",
-                    BlockSchema.Field.of(Type.DYNAMIC, "", BlockSchema.Flag.OPTIONAL),
-                    "output",
-                    BlockSchema.Field.of(Type.DYNAMIC, "", BlockSchema.Flag.COMPUTED),
-                    TRIGGERS,
-                    BlockSchema.Field.of(Type.DYNAMIC, "", BlockSchema.Flag.OPTIONAL)),
+            Map.ofEntries(
+                    Map.entry("id", BlockSchema.Field.of(Type.STRING, "", BlockSchema.Flag.COMPUTED)),
+                    Map.entry("input", BlockSchema.Field.of(Type.DYNAMIC, "", BlockSchema.Flag.OPTIONAL)),
+                    Map.entry("output", BlockSchema.Field.of(Type.DYNAMIC, "", BlockSchema.Flag.COMPUTED)),
+                    Map.entry(TRIGGERS, BlockSchema.Field.of(Type.DYNAMIC, "", BlockSchema.Flag.OPTIONAL))),
             Map.of());
     private static final ProviderSchema SCHEMA = new ProviderSchema(
             new BlockSchema(0, Map.of(), Map.of()),

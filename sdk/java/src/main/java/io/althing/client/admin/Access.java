@@ -1,10 +1,10 @@
 package io.althing.client.admin;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
 import io.althing.client.kv.Keys;
 import io.althing.client.rpc.Answer;
-import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import io.etcd.jetcd.api.AuthDisableRequest;
 import io.etcd.jetcd.api.AuthEnableRequest;
@@ -23,6 +23,7 @@ import io.etcd.jetcd.api.AuthUserGetRequest;
 import io.etcd.jetcd.api.AuthUserGrantRoleRequest;
 import io.etcd.jetcd.api.AuthUserListRequest;
 import io.etcd.jetcd.api.AuthUserRevokeRoleRequest;
+import io.etcd.jetcd.api.ResponseHeader;
 import io.grpc.MethodDescriptor;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -51,7 +52,7 @@ public final class Access {
 
     /// Returns whether authentication is enabled.
     public Answer<AccessState> status() {
-        return rpc.call(STATUS, AuthEnableRequest.getDefaultInstance(), RetryMode.READ, answer -> {
+        return rpc.read(STATUS, AuthEnableRequest.getDefaultInstance(), answer -> {
             UnknownFieldSet fields = answer.getUnknownFields();
             return new AccessState(number(fields, ENABLED_FIELD) != 0, number(fields, REVISION_FIELD));
         });
@@ -65,46 +66,32 @@ public final class Access {
     /// Enables authentication: from then on every request needs a user. A user `root` with the role
     /// `root` must exist.
     public Answer<Long> enable() {
-        return rpc.call(
-                AuthGrpc.getAuthEnableMethod(),
-                AuthEnableRequest.getDefaultInstance(),
-                RetryMode.WRITE,
-                answer -> answer.getHeader().getRevision());
+        return change(AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance());
     }
 
     /// Disables authentication: from then on every client has all permissions.
     public Answer<Long> disable() {
-        return rpc.call(
-                AuthGrpc.getAuthDisableMethod(),
-                AuthDisableRequest.getDefaultInstance(),
-                RetryMode.WRITE,
-                answer -> answer.getHeader().getRevision());
+        return change(AuthGrpc.getAuthDisableMethod(), AuthDisableRequest.getDefaultInstance());
     }
 
     /// Returns the names of all users.
     public Answer<List<String>> users() {
-        return rpc.call(
+        return rpc.read(
                 AuthGrpc.getUserListMethod(),
                 AuthUserListRequest.getDefaultInstance(),
-                RetryMode.READ,
                 answer -> List.copyOf(answer.getUsersList()));
     }
 
     /// Returns the roles of a user.
     public Answer<List<String>> rolesOf(String user) {
-        return rpc.call(
-                AuthGrpc.getUserGetMethod(),
-                AuthUserGetRequest.newBuilder().setName(user).build(),
-                RetryMode.READ,
-                answer -> List.copyOf(answer.getRolesList()));
+        var request = AuthUserGetRequest.newBuilder().setName(user);
+        return rpc.read(AuthGrpc.getUserGetMethod(), request.build(), answer -> List.copyOf(answer.getRolesList()));
     }
 
     /// Adds a user who logs in with this password. The new user has no roles.
     public Answer<Long> addUser(String name, String password) {
-        return add(AuthUserAddRequest.newBuilder()
-                .setName(name)
-                .setPassword(password)
-                .build());
+        var request = AuthUserAddRequest.newBuilder().setName(name).setPassword(password);
+        return change(AuthGrpc.getUserAddMethod(), request.build());
     }
 
     /// Adds a user whose password is known only as a hash, such as a user copied from another
@@ -112,142 +99,91 @@ public final class Access {
     ///
     /// @param passwordHash the bcrypt hash of the password, as etcd stores it
     public Answer<Long> addUserWithHash(String name, String passwordHash) {
-        ByteString encoded = ByteString.copyFromUtf8(passwordHash);
-        UnknownFieldSet hash = UnknownFieldSet.newBuilder()
-                .addField(
-                        HASH_FIELD,
-                        UnknownFieldSet.Field.newBuilder()
-                                .addLengthDelimited(encoded)
-                                .build())
-                .build();
-        return add(AuthUserAddRequest.newBuilder()
-                .setName(name)
-                .setUnknownFields(hash)
-                .build());
+        return addUserWith(name, HASH_FIELD, ByteString.copyFromUtf8(passwordHash));
     }
 
     /// Adds a user who logs in by a certificate only.
     public Answer<Long> addUserWithoutPassword(String name) {
-        UnknownFieldSet options = UnknownFieldSet.newBuilder()
-                .addField(
-                        USER_OPTIONS_FIELD,
-                        UnknownFieldSet.Field.newBuilder()
-                                .addLengthDelimited(NO_PASSWORD)
-                                .build())
-                .build();
-        return add(AuthUserAddRequest.newBuilder()
-                .setName(name)
-                .setUnknownFields(options)
-                .build());
+        return addUserWith(name, USER_OPTIONS_FIELD, NO_PASSWORD);
     }
 
-    private Answer<Long> add(AuthUserAddRequest request) {
-        return rpc.call(
-                AuthGrpc.getUserAddMethod(),
-                request,
-                RetryMode.WRITE,
-                answer -> answer.getHeader().getRevision());
+    /// Adds a user with a field that the generated request does not know.
+    private Answer<Long> addUserWith(String name, int field, ByteString value) {
+        var content =
+                UnknownFieldSet.Field.newBuilder().addLengthDelimited(value).build();
+        var fields = UnknownFieldSet.newBuilder().addField(field, content).build();
+        var request = AuthUserAddRequest.newBuilder().setName(name).setUnknownFields(fields);
+        return change(AuthGrpc.getUserAddMethod(), request.build());
     }
 
     public Answer<Long> deleteUser(String name) {
-        return rpc.call(
-                AuthGrpc.getUserDeleteMethod(),
-                AuthUserDeleteRequest.newBuilder().setName(name).build(),
-                RetryMode.WRITE,
-                answer -> answer.getHeader().getRevision());
+        var request = AuthUserDeleteRequest.newBuilder().setName(name);
+        return change(AuthGrpc.getUserDeleteMethod(), request.build());
     }
 
     public Answer<Long> changePassword(String user, String password) {
-        return rpc.call(
-                AuthGrpc.getUserChangePasswordMethod(),
-                AuthUserChangePasswordRequest.newBuilder()
-                        .setName(user)
-                        .setPassword(password)
-                        .build(),
-                RetryMode.WRITE,
-                answer -> answer.getHeader().getRevision());
+        var request = AuthUserChangePasswordRequest.newBuilder().setName(user).setPassword(password);
+        return change(AuthGrpc.getUserChangePasswordMethod(), request.build());
     }
 
     public Answer<Long> grantRole(String user, String role) {
-        return rpc.call(
-                AuthGrpc.getUserGrantRoleMethod(),
-                AuthUserGrantRoleRequest.newBuilder()
-                        .setUser(user)
-                        .setRole(role)
-                        .build(),
-                RetryMode.WRITE,
-                answer -> answer.getHeader().getRevision());
+        var request = AuthUserGrantRoleRequest.newBuilder().setUser(user).setRole(role);
+        return change(AuthGrpc.getUserGrantRoleMethod(), request.build());
     }
 
     public Answer<Long> revokeRole(String user, String role) {
-        return rpc.call(
-                AuthGrpc.getUserRevokeRoleMethod(),
-                AuthUserRevokeRoleRequest.newBuilder()
-                        .setName(user)
-                        .setRole(role)
-                        .build(),
-                RetryMode.WRITE,
-                answer -> answer.getHeader().getRevision());
+        var request = AuthUserRevokeRoleRequest.newBuilder().setName(user).setRole(role);
+        return change(AuthGrpc.getUserRevokeRoleMethod(), request.build());
     }
 
     /// Returns the names of all roles.
     public Answer<List<String>> roles() {
-        return rpc.call(
+        return rpc.read(
                 AuthGrpc.getRoleListMethod(),
                 AuthRoleListRequest.getDefaultInstance(),
-                RetryMode.READ,
                 answer -> List.copyOf(answer.getRolesList()));
     }
 
     /// Returns the permissions of a role.
     public Answer<List<Permission>> permissionsOf(String role) {
-        return rpc.call(
+        return rpc.read(
                 AuthGrpc.getRoleGetMethod(),
                 AuthRoleGetRequest.newBuilder().setRole(role).build(),
-                RetryMode.READ,
                 answer -> answer.getPermList().stream().map(Permission::of).collect(Collectors.toUnmodifiableList()));
     }
 
     /// Adds a role without permissions. Use [#grant] to add permissions.
     public Answer<Long> addRole(String name) {
-        return rpc.call(
-                AuthGrpc.getRoleAddMethod(),
-                AuthRoleAddRequest.newBuilder().setName(name).build(),
-                RetryMode.WRITE,
-                answer -> answer.getHeader().getRevision());
+        var request = AuthRoleAddRequest.newBuilder().setName(name);
+        return change(AuthGrpc.getRoleAddMethod(), request.build());
     }
 
     public Answer<Long> deleteRole(String name) {
-        return rpc.call(
-                AuthGrpc.getRoleDeleteMethod(),
-                AuthRoleDeleteRequest.newBuilder().setRole(name).build(),
-                RetryMode.WRITE,
-                answer -> answer.getHeader().getRevision());
+        var request = AuthRoleDeleteRequest.newBuilder().setRole(name);
+        return change(AuthGrpc.getRoleDeleteMethod(), request.build());
     }
 
     /// Grants a permission. It replaces the role's permission for exactly these keys, if there is
     /// one.
     public Answer<Long> grant(String role, Permission permission) {
-        return rpc.call(
-                AuthGrpc.getRoleGrantPermissionMethod(),
-                AuthRoleGrantPermissionRequest.newBuilder()
-                        .setName(role)
-                        .setPerm(permission.toWire())
-                        .build(),
-                RetryMode.WRITE,
-                answer -> answer.getHeader().getRevision());
+        var request = AuthRoleGrantPermissionRequest.newBuilder().setName(role).setPerm(permission.toWire());
+        return change(AuthGrpc.getRoleGrantPermissionMethod(), request.build());
     }
 
     /// Revokes the permission for exactly these keys.
     public Answer<Long> revoke(String role, Keys keys) {
-        return rpc.call(
-                AuthGrpc.getRoleRevokePermissionMethod(),
-                AuthRoleRevokePermissionRequest.newBuilder()
-                        .setRole(role)
-                        .setKey(keys.from().toByteString())
-                        .setRangeEnd(keys.end().toByteString())
-                        .build(),
-                RetryMode.WRITE,
-                answer -> answer.getHeader().getRevision());
+        var request = AuthRoleRevokePermissionRequest.newBuilder()
+                .setRole(role)
+                .setKey(keys.from().toByteString())
+                .setRangeEnd(keys.end().toByteString());
+        return change(AuthGrpc.getRoleRevokePermissionMethod(), request.build());
+    }
+
+    /// Sends a change, and returns the revision in the header that every response of etcd has.
+    private <Q, A extends Message> Answer<Long> change(MethodDescriptor<Q, A> method, Q request) {
+        return rpc.write(method, request, answer -> {
+            var header = answer.getDescriptorForType().findFieldByName("header");
+            return ((ResponseHeader) answer.getField(header)).getRevision();
+        });
     }
 }

@@ -6,7 +6,6 @@ import io.althing.api.v1.AuditRecord;
 import io.althing.api.v1.ListAuditRequest;
 import io.althing.api.v1.ListAuditResponse;
 import io.althing.client.rpc.Answer;
-import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import java.util.List;
 
@@ -50,6 +49,6 @@ public final class AuditLog {
                 .setLimit(limit)
                 .setBefore(place)
                 .build();
-        return rpc.call(AuditGrpc.getListMethod(), request, RetryMode.READ, PAGE);
+        return rpc.read(AuditGrpc.getListMethod(), request, PAGE);
     }
 }

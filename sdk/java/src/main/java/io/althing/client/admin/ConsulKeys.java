@@ -11,7 +11,6 @@ import io.althing.api.v1.PutConsulKeyRequest;
 import io.althing.client.kv.Bytes;
 import io.althing.client.rpc.Answer;
 import io.althing.client.rpc.Pages;
-import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import java.util.stream.Stream;
 
@@ -35,11 +34,8 @@ public final class ConsulKeys {
     /// Reads a key. Fails with [io.althing.client.error.NotFoundException] if the key does not
     /// exist.
     public Answer<ConsulKey> get(String key) {
-        return rpc.call(
-                ConsulKeysGrpc.getGetMethod(),
-                GetConsulKeyRequest.newBuilder().setKey(key).build(),
-                RetryMode.READ,
-                KEY);
+        var request = GetConsulKeyRequest.newBuilder().setKey(key);
+        return rpc.read(ConsulKeysGrpc.getGetMethod(), request.build(), KEY);
     }
 
     /// Lists the keys with this prefix that the user may read, in order and without their values.
@@ -74,8 +70,7 @@ public final class ConsulKeys {
         if (ifIndex != ANY_INDEX) {
             request.setIfIndex(ifIndex);
         }
-        return rpc.call(
-                ConsulKeysGrpc.getPutMethod(), request.build(), RetryMode.WRITE, ConsulChangeResponse::getModifyIndex);
+        return rpc.write(ConsulKeysGrpc.getPutMethod(), request.build(), ConsulChangeResponse::getModifyIndex);
     }
 
     /// Deletes a key if it exists, and returns the revision. Fails as [#put] does.
@@ -93,7 +88,6 @@ public final class ConsulKeys {
     }
 
     private Answer<Long> delete(DeleteConsulKeyRequest.Builder request) {
-        return rpc.call(
-                ConsulKeysGrpc.getDeleteMethod(), request.build(), RetryMode.WRITE, ConsulChangeResponse::getRevision);
+        return rpc.write(ConsulKeysGrpc.getDeleteMethod(), request.build(), ConsulChangeResponse::getRevision);
     }
 }

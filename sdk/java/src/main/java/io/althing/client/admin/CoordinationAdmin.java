@@ -19,7 +19,6 @@ import io.althing.api.v1.Waiter;
 import io.althing.client.kv.Bytes;
 import io.althing.client.rpc.Answer;
 import io.althing.client.rpc.Pages;
-import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import java.util.List;
 import java.util.stream.Stream;
@@ -99,10 +98,9 @@ public final class CoordinationAdmin {
     /// Returns the state of one resource, with at most 100 holders and 100 waiters.
     public Answer<HeldResource> resource(ResourceKind kind, String name) {
         var listed = ListedResource.newBuilder().setKind(kind.toWire()).setName(name);
-        return rpc.call(
+        return rpc.read(
                 LocksGrpc.getLookMethod(),
                 LookRequest.newBuilder().setKind(kind.toWire()).setName(name).build(),
-                RetryMode.READ,
                 answer -> RESOURCE.apply(listed.setState(answer).build()));
     }
 
@@ -124,7 +122,7 @@ public final class CoordinationAdmin {
                 .setToken(holder.token())
                 .build();
         // Do not retry: if the first attempt succeeded, the second would report a failure.
-        return rpc.call(LocksGrpc.getForceReleaseMethod(), request, RetryMode.WRITE, answer -> answer.getRevision());
+        return rpc.write(LocksGrpc.getForceReleaseMethod(), request, answer -> answer.getRevision());
     }
 
     /// Ends a session immediately. Everything that the session holds is released at once, without
@@ -136,10 +134,7 @@ public final class CoordinationAdmin {
     /// @param id the session's id. If you pass the id of an ordinary lease, that lease is revoked
     ///     and its keys are deleted.
     public Answer<Boolean> endSession(long id) {
-        return rpc.call(
-                SessionsGrpc.getCloseMethod(),
-                CloseSessionRequest.newBuilder().setSession(id).build(),
-                RetryMode.WRITE,
-                answer -> true);
+        var request = CloseSessionRequest.newBuilder().setSession(id);
+        return rpc.write(SessionsGrpc.getCloseMethod(), request.build(), answer -> true);
     }
 }

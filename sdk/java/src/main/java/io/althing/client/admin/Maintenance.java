@@ -32,11 +32,7 @@ public final class Maintenance {
 
     /// Returns the status of the member that responds.
     public Answer<MemberStatus> status() {
-        return rpc.call(
-                MaintenanceGrpc.getStatusMethod(),
-                StatusRequest.getDefaultInstance(),
-                RetryMode.READ,
-                Maintenance::status);
+        return rpc.read(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), Maintenance::status);
     }
 
     private static MemberStatus status(StatusResponse wire) {
@@ -59,11 +55,7 @@ public final class Maintenance {
     /// Returns the member's slow requests, its most requested keys, and each user's resource usage.
     /// With authentication enabled, this needs the role `root`.
     public Answer<MemberActivity> activity() {
-        return rpc.call(
-                ActivityGrpc.getLookMethod(),
-                LookActivityRequest.getDefaultInstance(),
-                RetryMode.READ,
-                MemberActivity.MAPPING);
+        return rpc.read(ActivityGrpc.getLookMethod(), LookActivityRequest.getDefaultInstance(), MemberActivity.MAPPING);
     }
 
     /// Returns the alarms of all members.
@@ -107,10 +99,9 @@ public final class Maintenance {
     ///
     /// @param revision the revision up to which keys are hashed; 0 for the latest
     public Answer<StateHash> hash(long revision) {
-        return rpc.call(
+        return rpc.read(
                 MaintenanceGrpc.getHashKVMethod(),
                 HashKVRequest.newBuilder().setRevision(revision).build(),
-                RetryMode.READ,
                 answer -> new StateHash(
                         answer.getHeader().getMemberId(),
                         revision == 0 ? answer.getHeader().getRevision() : revision,
@@ -120,11 +111,8 @@ public final class Maintenance {
 
     /// Transfers leadership to another member. Only the leader accepts this request.
     public Answer<Boolean> moveLeader(long id) {
-        return rpc.call(
-                MaintenanceGrpc.getMoveLeaderMethod(),
-                MoveLeaderRequest.newBuilder().setTargetID(id).build(),
-                RetryMode.WRITE,
-                answer -> true);
+        var request = MoveLeaderRequest.newBuilder().setTargetID(id);
+        return rpc.write(MaintenanceGrpc.getMoveLeaderMethod(), request.build(), answer -> true);
     }
 
     /// Starts downloading a snapshot of the member's current data, which is a database file in

@@ -7,7 +7,6 @@ import io.althing.api.v1.MoveLeaderRequest;
 import io.althing.api.v1.ReplaceMemberRequest;
 import io.althing.api.v1.SkipCommandRequest;
 import io.althing.client.rpc.Answer;
-import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import io.etcd.jetcd.api.ClusterGrpc;
 import io.etcd.jetcd.api.Member;
@@ -89,10 +88,9 @@ public final class Membership {
     /// @param isConfirmed whether a member that knows of no problem must prove it, by applying all
     ///     that the cluster has committed before it responds
     public Answer<Readiness> readiness(boolean isConfirmed) {
-        return rpc.call(
+        return rpc.read(
                 MembersGrpc.getReadinessMethod(),
                 MemberReadinessRequest.newBuilder().setConfirm(isConfirmed).build(),
-                RetryMode.READ,
                 answer -> new Readiness(
                         answer.getMember(),
                         answer.getLeader(),
@@ -109,11 +107,8 @@ public final class Membership {
     /// Transfers the leadership to a voter. Unlike [Maintenance#moveLeader], any voter accepts this
     /// request. Needs the role `root`.
     public Answer<Boolean> moveLeader(long id) {
-        return rpc.call(
-                MembersGrpc.getMoveLeaderMethod(),
-                MoveLeaderRequest.newBuilder().setMember(id).build(),
-                RetryMode.WRITE,
-                answer -> true);
+        var request = MoveLeaderRequest.newBuilder().setMember(id);
+        return rpc.write(MembersGrpc.getMoveLeaderMethod(), request.build(), answer -> true);
     }
 
     private static List<ClusterMember> all(List<Member> wire) {
@@ -122,10 +117,9 @@ public final class Membership {
 
     /// Returns all members, including learners.
     public Answer<List<ClusterMember>> list() {
-        return rpc.call(
+        return rpc.read(
                 ClusterGrpc.getMemberListMethod(),
                 MemberListRequest.getDefaultInstance(),
-                RetryMode.READ,
                 answer -> all(answer.getMembersList()));
     }
 
@@ -135,43 +129,30 @@ public final class Membership {
     /// @param isLearner whether it stays a learner until [#promote] is called; otherwise it becomes
     ///     a voter once it has caught up
     public Answer<Added> add(List<String> peerUrls, boolean isLearner) {
-        return rpc.call(
+        var request = MemberAddRequest.newBuilder().addAllPeerURLs(peerUrls).setIsLearner(isLearner);
+        return rpc.write(
                 ClusterGrpc.getMemberAddMethod(),
-                MemberAddRequest.newBuilder()
-                        .addAllPeerURLs(peerUrls)
-                        .setIsLearner(isLearner)
-                        .build(),
-                RetryMode.WRITE,
+                request.build(),
                 answer -> new Added(ClusterMember.of(answer.getMember()), all(answer.getMembersList())));
     }
 
     /// Removes a member permanently, and returns the remaining members.
     public Answer<List<ClusterMember>> remove(long id) {
-        return rpc.call(
-                ClusterGrpc.getMemberRemoveMethod(),
-                MemberRemoveRequest.newBuilder().setID(id).build(),
-                RetryMode.WRITE,
-                answer -> all(answer.getMembersList()));
+        var request = MemberRemoveRequest.newBuilder().setID(id);
+        return rpc.write(ClusterGrpc.getMemberRemoveMethod(), request.build(), answer -> all(answer.getMembersList()));
     }
 
     /// Changes the addresses at which other members reach a member.
     public Answer<List<ClusterMember>> update(long id, List<String> peerUrls) {
-        return rpc.call(
-                ClusterGrpc.getMemberUpdateMethod(),
-                MemberUpdateRequest.newBuilder()
-                        .setID(id)
-                        .addAllPeerURLs(peerUrls)
-                        .build(),
-                RetryMode.WRITE,
-                answer -> all(answer.getMembersList()));
+        var request = MemberUpdateRequest.newBuilder().setID(id).addAllPeerURLs(peerUrls);
+        return rpc.write(ClusterGrpc.getMemberUpdateMethod(), request.build(), answer -> all(answer.getMembersList()));
     }
 
     /// Makes a learner a voter.
     public Answer<List<ClusterMember>> promote(long id) {
-        return rpc.call(
+        return rpc.write(
                 ClusterGrpc.getMemberPromoteMethod(),
                 MemberPromoteRequest.newBuilder().setID(id).build(),
-                RetryMode.WRITE,
                 answer -> all(answer.getMembersList()));
     }
 
@@ -182,10 +163,9 @@ public final class Membership {
     ///
     /// @return the size of the jump; zero if no jump was waiting to be accepted
     public Answer<Duration> acceptClockJump() {
-        return rpc.call(
+        return rpc.write(
                 MembersGrpc.getAcceptClockJumpMethod(),
                 AcceptClockJumpRequest.getDefaultInstance(),
-                RetryMode.WRITE,
                 answer -> Duration.ofMillis(answer.getJumpMillis()));
     }
 
@@ -196,13 +176,10 @@ public final class Membership {
     /// @param command the command as the members name it, such as `5113:2:9f3c01aa`
     /// @param ignoresAbsent whether to skip it although some members do not respond
     public Answer<Skipped> skipCommand(String command, boolean ignoresAbsent) {
-        return rpc.call(
+        var request = SkipCommandRequest.newBuilder().setCommand(command).setIgnoreAbsent(ignoresAbsent);
+        return rpc.write(
                 MembersGrpc.getSkipCommandMethod(),
-                SkipCommandRequest.newBuilder()
-                        .setCommand(command)
-                        .setIgnoreAbsent(ignoresAbsent)
-                        .build(),
-                RetryMode.WRITE,
+                request.build(),
                 answer ->
                         new Skipped(answer.getSkippingList(), answer.getRestartingList(), answer.getUnconfirmedList()));
     }
@@ -212,20 +189,13 @@ public final class Membership {
     /// @param member the old member's name, or its id in hexadecimal
     /// @param peerUrls the addresses of the new member; empty to reuse those of the old member
     public Answer<Replaced> replace(String member, List<String> peerUrls) {
-        return rpc.call(
-                MembersGrpc.getReplaceMethod(),
-                ReplaceMemberRequest.newBuilder()
-                        .setMember(member)
-                        .addAllPeerUrls(peerUrls)
-                        .build(),
-                RetryMode.WRITE,
-                answer -> {
-                    List<String> cluster = new ArrayList<>();
-                    answer.getClusterList()
-                            .forEach(each ->
-                                    each.getPeerUrlsList().forEach(url -> cluster.add(each.getName() + "=" + url)));
-                    return new Replaced(
-                            answer.getId(), answer.getReplaced(), answer.getName(), answer.getPeerUrlsList(), cluster);
-                });
+        var request = ReplaceMemberRequest.newBuilder().setMember(member).addAllPeerUrls(peerUrls);
+        return rpc.write(MembersGrpc.getReplaceMethod(), request.build(), answer -> {
+            List<String> cluster = new ArrayList<>();
+            answer.getClusterList()
+                    .forEach(each -> each.getPeerUrlsList().forEach(url -> cluster.add(each.getName() + "=" + url)));
+            return new Replaced(
+                    answer.getId(), answer.getReplaced(), answer.getName(), answer.getPeerUrlsList(), cluster);
+        });
     }
 }

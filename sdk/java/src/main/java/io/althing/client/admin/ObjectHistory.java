@@ -6,7 +6,6 @@ import io.althing.api.v1.ObjectHistoryRequest;
 import io.althing.api.v1.ObjectRevision;
 import io.althing.api.v1.RestoreObjectRequest;
 import io.althing.client.rpc.Answer;
-import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import java.time.Instant;
 import java.util.List;
@@ -49,10 +48,9 @@ public final class ObjectHistory {
     /// @param limit the maximum number of changes, 1 to 1000. Fewer are returned if their size
     ///     reaches megabytes.
     public Answer<List<Change>> changes(long before, int limit) {
-        return rpc.call(
+        return rpc.read(
                 KubernetesGrpc.getHistoryMethod(),
                 object.toBuilder().setBefore(before).setLimit(limit).build(),
-                RetryMode.READ,
                 response -> CHANGE.applyAll(response.getChangesList()));
     }
 
@@ -65,10 +63,9 @@ public final class ObjectHistory {
                 .setNamespace(object.getNamespace())
                 .setName(object.getName())
                 .setRevision(revision);
-        return rpc.call(
+        return rpc.write(
                 KubernetesGrpc.getRestoreMethod(),
                 request.build(),
-                RetryMode.WRITE,
                 response -> new Restored(response.getRevision(), response.getCreated()));
     }
 }

@@ -68,11 +68,8 @@ public final class Znodes {
     /// Reads a node. Fails with [io.althing.client.error.NotFoundException] if the node does not
     /// exist.
     public Answer<Znode> get(String path) {
-        return rpc.call(
-                ZnodesGrpc.getGetMethod(),
-                GetZnodeRequest.newBuilder().setPath(path).build(),
-                RetryMode.READ,
-                NODE);
+        var request = GetZnodeRequest.newBuilder().setPath(path);
+        return rpc.read(ZnodesGrpc.getGetMethod(), request.build(), NODE);
     }
 
     /// Lists the children of a node, ordered by name. The stream fetches pages lazily, so consuming
@@ -137,11 +134,8 @@ public final class Znodes {
     }
 
     private <T> Answer<T> write(List<ZnodeOperation> operations, Function<WriteZnodesResponse, T> decode) {
-        return rpc.call(
-                ZnodesGrpc.getWriteMethod(),
-                WriteZnodesRequest.newBuilder().addAllOperations(operations).build(),
-                RetryMode.WRITE,
-                decode);
+        var request = WriteZnodesRequest.newBuilder().addAllOperations(operations);
+        return rpc.write(ZnodesGrpc.getWriteMethod(), request.build(), decode);
     }
 
     /// Deletes existing nodes to prepare for importing a tree from a ZooKeeper ensemble. Changes
@@ -151,9 +145,10 @@ public final class Znodes {
     /// @param source a description of the ensemble, for the audit log
     /// @return the number of deleted nodes; call this method again until it returns 0
     public Answer<Integer> beginImport(String source) {
+        var request = BeginZnodeImportRequest.newBuilder().setSource(source);
         return rpc.call(
                 ZnodesGrpc.getBeginImportMethod(),
-                BeginZnodeImportRequest.newBuilder().setSource(source).build(),
+                request.build(),
                 RetryMode.DEDUPLICATED,
                 answer -> answer.getDeleted());
     }

@@ -313,7 +313,7 @@ public final class ConfigAdmin {
                 .addAllNames(names)
                 .setPage(page)
                 .build();
-        return rpc.call(ConfigsGrpc.getListMethod(), request, RetryMode.READ, PAGE);
+        return rpc.read(ConfigsGrpc.getListMethod(), request, PAGE);
     }
 
     /// Returns the current release, canaries, draft and settings, and which client has which
@@ -322,7 +322,7 @@ public final class ConfigAdmin {
         DescribeNamespaceRequest request = DescribeNamespaceRequest.newBuilder()
                 .setNamespace(name.toWire())
                 .build();
-        return rpc.call(ConfigsGrpc.getDescribeMethod(), request, RetryMode.READ, DESCRIPTION);
+        return rpc.read(ConfigsGrpc.getDescribeMethod(), request, DESCRIPTION);
     }
 
     /// Replaces all settings of a namespace, and returns the revision of the change.
@@ -350,10 +350,9 @@ public final class ConfigAdmin {
                 .setBefore(before)
                 .setLimit(limit)
                 .build();
-        return rpc.call(
+        return rpc.read(
                 ConfigsGrpc.getHistoryMethod(),
                 request,
-                RetryMode.READ,
                 answer -> answer.getReleasesList().stream().map(RELEASE).toList());
     }
 }

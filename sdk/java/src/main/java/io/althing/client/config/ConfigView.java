@@ -16,7 +16,6 @@ import io.althing.client.error.RefusedException;
 import io.althing.client.error.UnavailableException;
 import io.althing.client.rpc.Answer;
 import io.althing.client.rpc.ReconnectingStream;
-import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import io.althing.client.rpc.SequentialExecutor;
 import java.nio.file.Path;
@@ -363,7 +362,7 @@ public final class ConfigView<T> implements AutoCloseable {
                     .setNamespace(name.toWire())
                     .setClient(options.toWire())
                     .build();
-            rpc.call(ConfigsGrpc.getGetMethod(), request, RetryMode.READ, config -> config)
+            rpc.read(ConfigsGrpc.getGetMethod(), request, config -> config)
                     .directly((config, failure) -> worker.execute(() -> {
                         if (config != null && received.getRevision() == 0 && !started.isDone()) {
                             apply(config);

@@ -4,7 +4,6 @@ import io.althing.api.v1.ConfigsGrpc;
 import io.althing.api.v1.GetConfigRequest;
 import io.althing.client.lease.Leases;
 import io.althing.client.rpc.Answer;
-import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -49,7 +48,7 @@ public final class Configs implements AutoCloseable {
     public Answer<ConfigFile> read(ConfigName name) {
         GetConfigRequest request =
                 GetConfigRequest.newBuilder().setNamespace(name.toWire()).build();
-        return rpc.call(ConfigsGrpc.getGetMethod(), request, RetryMode.READ, config -> ConfigFile.of(config.getFile()));
+        return rpc.read(ConfigsGrpc.getGetMethod(), request, config -> ConfigFile.of(config.getFile()));
     }
 
     /// Ends the subscriptions of this client.

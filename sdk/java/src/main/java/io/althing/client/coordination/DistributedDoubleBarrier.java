@@ -4,7 +4,6 @@ import io.althing.api.v1.AwaitRequest;
 import io.althing.api.v1.LocksGrpc;
 import io.althing.api.v1.ResourceKind;
 import io.althing.client.rpc.Answer;
-import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 
 /// Lets a fixed number of parties start together and finish together. A party whose session is lost
@@ -40,7 +39,6 @@ public final class DistributedDoubleBarrier {
                 .setUntil(until)
                 .setWaitMillis(-1)
                 .build();
-        return rpc.waiting(Rpc.FOREVER)
-                .call(LocksGrpc.getAwaitMethod(), request, RetryMode.READ, answer -> answer.getReached());
+        return rpc.waiting(Rpc.FOREVER).read(LocksGrpc.getAwaitMethod(), request, answer -> answer.getReached());
     }
 }

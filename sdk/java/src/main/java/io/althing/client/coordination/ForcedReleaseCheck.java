@@ -6,7 +6,6 @@ import io.althing.api.v1.ReviewClaimsRequest;
 import io.althing.api.v1.SessionClaim;
 import io.althing.api.v1.SessionsGrpc;
 import io.althing.client.error.SessionLostException;
-import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import java.util.ArrayList;
 import java.util.List;
@@ -117,7 +116,7 @@ final class ForcedReleaseCheck {
             return;
         }
         int rest = next;
-        rpc.call(SessionsGrpc.getReviewMethod(), request.build(), RetryMode.READ, answer -> answer)
+        rpc.read(SessionsGrpc.getReviewMethod(), request.build(), answer -> answer)
                 .directly((answer, failure) -> {
                     if (answer != null) {
                         for (MissingClaim each : answer.getMissingList()) {

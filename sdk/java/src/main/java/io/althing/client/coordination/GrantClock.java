@@ -5,7 +5,6 @@ import io.althing.api.v1.LocksGrpc;
 import io.althing.api.v1.LookRequest;
 import io.althing.api.v1.Resource;
 import io.althing.client.rpc.Answer;
-import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import io.althing.client.rpc.ScheduledTask;
 import java.util.ArrayDeque;
@@ -64,8 +63,7 @@ final class GrantClock {
             return;
         }
         long sentNanos = System.nanoTime();
-        Answer<Long> revision =
-                rpc.call(LocksGrpc.getLookMethod(), look, RetryMode.READ, answer -> answer.getRevision());
+        Answer<Long> revision = rpc.read(LocksGrpc.getLookMethod(), look, answer -> answer.getRevision());
         // Without a response, or without permission to read, an earlier bound is used.
         revision.directly((known, failure) -> {
             if (known != null) {

@@ -6,7 +6,6 @@ import io.althing.api.v1.Resource;
 import io.althing.api.v1.ResourceKind;
 import io.althing.client.error.AlthingException;
 import io.althing.client.rpc.Answer;
-import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import java.util.Collection;
 import java.util.List;
@@ -104,7 +103,7 @@ public final class Locks {
     }
 
     Answer<LockState> state(ResourceKind kind, String name) {
-        return rpc.call(LocksGrpc.getLookMethod(), request(kind, name), RetryMode.READ, LockState::of);
+        return rpc.read(LocksGrpc.getLookMethod(), request(kind, name), LockState::of);
     }
 
     Observation observe(

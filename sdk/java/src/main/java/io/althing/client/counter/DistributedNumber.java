@@ -36,7 +36,7 @@ public final class DistributedNumber {
     /// Reads the current value.
     public Answer<Long> get() {
         GetCounterRequest request = GetCounterRequest.newBuilder().setName(name).build();
-        return rpc.call(CountersGrpc.getGetMethod(), request, RetryMode.READ, answer -> answer.getNumber());
+        return rpc.read(CountersGrpc.getGetMethod(), request, answer -> answer.getNumber());
     }
 
     /// Adds `delta`, and completes with the result.

@@ -125,14 +125,9 @@ public final class ServiceAdmin {
     ///
     /// @param datacenter the data centre's name; empty for the local one
     public Answer<List<ServiceSummary>> services(String prefix, String datacenter) {
-        return rpc.call(
-                ServicesGrpc.getListMethod(),
-                ListServicesRequest.newBuilder()
-                        .setPrefix(prefix)
-                        .setDatacenter(datacenter)
-                        .build(),
-                RetryMode.READ,
-                answer -> SERVICE.applyAll(answer.getServicesList()));
+        var request = ListServicesRequest.newBuilder().setPrefix(prefix).setDatacenter(datacenter);
+        return rpc.read(
+                ServicesGrpc.getListMethod(), request.build(), answer -> SERVICE.applyAll(answer.getServicesList()));
     }
 
     /// Returns the instances of a service, whatever their state. The list is empty if there is no
@@ -146,13 +141,10 @@ public final class ServiceAdmin {
     ///
     /// @param datacenter the data centre's name; empty for the local one
     public Answer<ServiceReport> report(String service, String datacenter) {
-        return rpc.call(
+        var request = ListInstancesRequest.newBuilder().setService(service).setDatacenter(datacenter);
+        return rpc.read(
                 ServicesGrpc.getListInstancesMethod(),
-                ListInstancesRequest.newBuilder()
-                        .setService(service)
-                        .setDatacenter(datacenter)
-                        .build(),
-                RetryMode.READ,
+                request.build(),
                 answer -> new ServiceReport(
                         answer.getInstancesList().stream()
                                 .map(each -> ServiceInstance.of(each, datacenter))
@@ -189,11 +181,7 @@ public final class ServiceAdmin {
 
     /// Returns the data centres whose services can be found through this cluster.
     public Answer<Datacenters> datacenters() {
-        return rpc.call(
-                DatacentersGrpc.getListMethod(),
-                ListDatacentersRequest.getDefaultInstance(),
-                RetryMode.READ,
-                DATACENTERS);
+        return rpc.read(DatacentersGrpc.getListMethod(), ListDatacentersRequest.getDefaultInstance(), DATACENTERS);
     }
 
     /// Returns the registered nodes that the caller may read.
@@ -201,10 +189,9 @@ public final class ServiceAdmin {
     /// @param label the name of a label that the nodes must have, with any value; empty for all
     ///     nodes
     public Answer<List<RegisteredNode>> nodes(String label) {
-        return rpc.call(
+        return rpc.read(
                 ServicesGrpc.getListNodesMethod(),
                 ListNodesRequest.newBuilder().setLabel(label).build(),
-                RetryMode.READ,
                 answer -> NODE.applyAll(answer.getNodesList()));
     }
 
@@ -221,11 +208,8 @@ public final class ServiceAdmin {
     /// Removes an instance at once. If its program is still connected, it registers the instance
     /// again once its lease ends.
     public Answer<Boolean> deregister(ServiceInstance instance) {
-        return rpc.call(
-                ServicesGrpc.getDeregisterMethod(),
-                DeregisterInstanceRequest.newBuilder().setId(id(instance)).build(),
-                RetryMode.DEDUPLICATED,
-                answer -> true);
+        var request = DeregisterInstanceRequest.newBuilder().setId(id(instance));
+        return rpc.call(ServicesGrpc.getDeregisterMethod(), request.build(), RetryMode.DEDUPLICATED, answer -> true);
     }
 
     /// Sets the state of an instance. The states DRAINING and DOWN persist even if the application

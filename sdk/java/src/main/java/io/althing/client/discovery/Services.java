@@ -7,7 +7,6 @@ import io.althing.api.v1.ServicesGrpc;
 import io.althing.client.error.AlthingException;
 import io.althing.client.lease.Leases;
 import io.althing.client.rpc.Answer;
-import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import java.time.Duration;
 import java.util.List;
@@ -66,10 +65,9 @@ public final class Services implements AutoCloseable {
 
     /// Returns the names of all services that this client may read.
     public Answer<List<String>> names() {
-        return rpc.call(
+        return rpc.read(
                 ServicesGrpc.getListMethod(),
                 ListServicesRequest.getDefaultInstance(),
-                RetryMode.READ,
                 answer -> answer.getServicesList().stream()
                         .map(ListedService::getName)
                         .toList());
@@ -79,10 +77,9 @@ public final class Services implements AutoCloseable {
     public Answer<List<ServiceInstance>> instances(String service) {
         ListInstancesRequest request =
                 ListInstancesRequest.newBuilder().setService(service).build();
-        return rpc.call(
+        return rpc.read(
                 ServicesGrpc.getListInstancesMethod(),
                 request,
-                RetryMode.READ,
                 answer -> answer.getInstancesList().stream()
                         .map(ServiceInstance::of)
                         .toList());

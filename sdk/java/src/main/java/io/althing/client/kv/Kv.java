@@ -35,12 +35,12 @@ public final class Kv {
     }
 
     public Answer<Optional<KeyValue>> get(Bytes key) {
-        return rpc.call(KVGrpc.getRangeMethod(), Get.key(key).toWire(), RetryMode.READ, ResponseDecoder::first);
+        return rpc.read(KVGrpc.getRangeMethod(), Get.key(key).toWire(), ResponseDecoder::first);
     }
 
     /// Reads a key or a range of keys in one response. Use [#pages] for a large range.
     public Answer<Result.Found> get(Get get) {
-        return rpc.call(KVGrpc.getRangeMethod(), get.toWire(), RetryMode.READ, ResponseDecoder::found);
+        return rpc.read(KVGrpc.getRangeMethod(), get.toWire(), ResponseDecoder::found);
     }
 
     /// Counts the keys in a range without transferring them.
@@ -69,7 +69,7 @@ public final class Kv {
 
     /// Creates or overwrites a key, with options such as a lease.
     public Answer<Result.Written> put(Put put) {
-        return rpc.call(KVGrpc.getPutMethod(), put.toWire(), RetryMode.WRITE, ResponseDecoder::written);
+        return rpc.write(KVGrpc.getPutMethod(), put.toWire(), ResponseDecoder::written);
     }
 
     /// Deletes a key. The request succeeds even if the key does not exist.
@@ -83,7 +83,7 @@ public final class Kv {
 
     /// Deletes a key or a range of keys atomically, in one revision.
     public Answer<Result.Deleted> delete(Delete delete) {
-        return rpc.call(KVGrpc.getDeleteRangeMethod(), delete.toWire(), RetryMode.WRITE, ResponseDecoder::deleted);
+        return rpc.write(KVGrpc.getDeleteRangeMethod(), delete.toWire(), ResponseDecoder::deleted);
     }
 
     /// Commits a transaction. A condition that does not hold is not an error: the `otherwise`
@@ -110,10 +110,7 @@ public final class Kv {
 
     private Answer<Long> compact(CompactionRequest request) {
         // Even if this request arrives twice, the cluster rejects the second compaction, which does no harm.
-        return rpc.call(
-                KVGrpc.getCompactMethod(),
-                request,
-                RetryMode.WRITE,
-                answer -> answer.getHeader().getRevision());
+        return rpc.write(
+                KVGrpc.getCompactMethod(), request, answer -> answer.getHeader().getRevision());
     }
 }

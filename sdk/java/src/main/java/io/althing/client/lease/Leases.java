@@ -92,7 +92,7 @@ public final class Leases {
 
     /// Returns the ids of all leases.
     public Answer<List<Long>> list() {
-        return rpc.call(LEASES, LeaseRevokeRequest.getDefaultInstance(), RetryMode.READ, Leases::ids);
+        return rpc.read(LEASES, LeaseRevokeRequest.getDefaultInstance(), Leases::ids);
     }
 
     private static List<Long> ids(LeaseRevokeResponse answer) {
@@ -112,7 +112,7 @@ public final class Leases {
     public Answer<Optional<LeaseState>> find(long id) {
         LeaseTimeToLiveRequest request =
                 LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(true).build();
-        return rpc.call(LeaseGrpc.getLeaseTimeToLiveMethod(), request, RetryMode.READ, Leases::state);
+        return rpc.read(LeaseGrpc.getLeaseTimeToLiveMethod(), request, Leases::state);
     }
 
     /// Converts the response. A negative remaining time means that the lease does not exist.

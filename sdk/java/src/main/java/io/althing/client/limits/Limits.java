@@ -6,7 +6,6 @@ import io.althing.api.v1.NamedLimits;
 import io.althing.api.v1.SetLimitsRequest;
 import io.althing.api.v1.SetLimitsResponse;
 import io.althing.client.rpc.Answer;
-import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import java.util.List;
 import java.util.Map;
@@ -58,16 +57,15 @@ public final class Limits {
 
     private Answer<Long> set(SetLimitsRequest.Builder request, Map<LimitKind, Long> limits) {
         limits.forEach((kind, value) -> request.putLimits(kind.label(), value));
-        return rpc.call(LimitsGrpc.getSetMethod(), request.build(), RetryMode.WRITE, SetLimitsResponse::getRevision);
+        return rpc.write(LimitsGrpc.getSetMethod(), request.build(), SetLimitsResponse::getRevision);
     }
 
     /// Returns all roles that have limits, followed by all users that have limits. Each group is
     /// sorted by name.
     public Answer<List<Entry>> list() {
-        return rpc.call(
+        return rpc.read(
                 LimitsGrpc.getListMethod(),
                 ListLimitsRequest.getDefaultInstance(),
-                RetryMode.READ,
                 wire -> Stream.concat(
                                 wire.getRolesList().stream().map(each -> entry(each, true)),
                                 wire.getUsersList().stream().map(each -> entry(each, false)))

@@ -11,7 +11,6 @@ import io.althing.api.v1.TeamSummary;
 import io.althing.api.v1.TeamsGrpc;
 import io.althing.api.v1.WriteTeamDataRequest;
 import io.althing.client.rpc.Answer;
-import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import java.util.List;
 import java.util.Map;
@@ -83,47 +82,45 @@ public final class Teams {
     ///
     /// @param name 2 to 24 lower-case letters and digits, beginning with a letter
     public Answer<Long> add(String name) {
-        return rpc.call(TeamsGrpc.getAddMethod(), request(name), RetryMode.WRITE, TeamChange::getRevision);
+        return rpc.write(TeamsGrpc.getAddMethod(), request(name), TeamChange::getRevision);
     }
 
     /// Gives a team what it lacks of a new team, for example its names in a newly installed
     /// feature. Only root may call this.
     public Answer<Long> update(String name) {
-        return rpc.call(TeamsGrpc.getUpdateMethod(), request(name), RetryMode.WRITE, TeamChange::getRevision);
+        return rpc.write(TeamsGrpc.getUpdateMethod(), request(name), TeamChange::getRevision);
     }
 
     /// Deletes a team's roles, and the users who have no other roles. The team's data stays. Only
     /// root may call this.
     public Answer<Long> delete(String name) {
-        return rpc.call(TeamsGrpc.getDeleteMethod(), request(name), RetryMode.WRITE, TeamChange::getRevision);
+        return rpc.write(TeamsGrpc.getDeleteMethod(), request(name), TeamChange::getRevision);
     }
 
     /// Returns the teams of the logged-in user, sorted by name. Root gets all teams.
     public Answer<List<Summary>> list() {
-        return rpc.call(
+        return rpc.read(
                 TeamsGrpc.getListMethod(),
                 ListTeamsRequest.getDefaultInstance(),
-                RetryMode.READ,
                 wire -> SUMMARY.applyAll(wire.getTeamsList()));
     }
 
     /// Describes a team. Only its members and root may call this.
     public Answer<Details> get(String name) {
-        return rpc.call(TeamsGrpc.getGetMethod(), request(name), RetryMode.READ, DETAILS);
+        return rpc.read(TeamsGrpc.getGetMethod(), request(name), DETAILS);
     }
 
     /// Reads a page of a team's rows, as `ctl team export` does. Only root may call this.
     ///
     /// @param from empty for the first page of the part, and then [DataPage#next]
     public Answer<DataPage> readData(String name, int partNumber, ByteString from) {
-        return rpc.call(
+        var request = ReadTeamDataRequest.newBuilder()
+                .setName(name)
+                .setPartNumber(partNumber)
+                .setFrom(from);
+        return rpc.read(
                 TeamsGrpc.getReadDataMethod(),
-                ReadTeamDataRequest.newBuilder()
-                        .setName(name)
-                        .setPartNumber(partNumber)
-                        .setFrom(from)
-                        .build(),
-                RetryMode.READ,
+                request.build(),
                 wire -> new DataPage(
                         wire.getPart(),
                         wire.getParts(),
@@ -148,10 +145,9 @@ public final class Teams {
                 message.setValue(value);
             }
         }
-        return rpc.call(
+        return rpc.read(
                 TeamsGrpc.getWriteDataMethod(),
                 request.build(),
-                RetryMode.READ,
                 wire -> new DataWritten(wire.getDone(), wire.getChanged(), wire.getLeftMap()));
     }
 

@@ -10,7 +10,6 @@ import io.althing.api.v1.LoginsGrpc;
 import io.althing.api.v1.RevokeTokenRequest;
 import io.althing.api.v1.RotateTokenRequest;
 import io.althing.client.rpc.Answer;
-import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import java.time.Duration;
 import java.util.List;
@@ -55,10 +54,9 @@ public final class Logins {
     }
 
     private Answer<NewToken> create(CreateTokenRequest.Builder request, Duration life) {
-        return rpc.call(
+        return rpc.write(
                 LoginsGrpc.getCreateTokenMethod(),
                 request.setTtlSeconds(seconds(life)).build(),
-                RetryMode.WRITE,
                 ISSUED);
     }
 
@@ -73,7 +71,7 @@ public final class Logins {
                 .setTtlSeconds(seconds(life))
                 .setOverlapSeconds(seconds(overlap))
                 .build();
-        return rpc.call(LoginsGrpc.getRotateTokenMethod(), request, RetryMode.WRITE, ISSUED);
+        return rpc.write(LoginsGrpc.getRotateTokenMethod(), request, ISSUED);
     }
 
     /// Revokes a token, and ends the connections and watches that use it. Completes with the name.
@@ -82,25 +80,19 @@ public final class Logins {
     public Answer<String> revokeToken(String user, String name) {
         RevokeTokenRequest request =
                 RevokeTokenRequest.newBuilder().setUser(user).setName(name).build();
-        return rpc.call(LoginsGrpc.getRevokeTokenMethod(), request, RetryMode.WRITE, response -> name);
+        return rpc.write(LoginsGrpc.getRevokeTokenMethod(), request, response -> name);
     }
 
     /// Returns the tokens and sessions of a user, the oldest first.
     public Answer<List<Token>> tokensOf(String user) {
-        return rpc.call(
-                LoginsGrpc.getListTokensMethod(),
-                ListTokensRequest.newBuilder().setUser(user).build(),
-                RetryMode.READ,
-                LISTING.andThen(Listing::tokens));
+        var request = ListTokensRequest.newBuilder().setUser(user);
+        return rpc.read(LoginsGrpc.getListTokensMethod(), request.build(), LISTING.andThen(Listing::tokens));
     }
 
     /// Returns the tokens of all users whose tokens this client may manage, sorted by user.
     public Answer<Listing> allTokens() {
-        return rpc.call(
-                LoginsGrpc.getListTokensMethod(),
-                ListTokensRequest.newBuilder().setAll(true).build(),
-                RetryMode.READ,
-                LISTING);
+        var request = ListTokensRequest.newBuilder().setAll(true);
+        return rpc.read(LoginsGrpc.getListTokensMethod(), request.build(), LISTING);
     }
 
     /// Changes the password of this client's user, and completes with true. If this client has
@@ -110,7 +102,7 @@ public final class Logins {
                 .setOldPassword(oldPassword)
                 .setNewPassword(newPassword)
                 .build();
-        return rpc.call(LoginsGrpc.getChangePasswordMethod(), request, RetryMode.WRITE, response -> true);
+        return rpc.write(LoginsGrpc.getChangePasswordMethod(), request, response -> true);
     }
 
     /// Rounds up, so that a short life does not become zero, which selects the default.

@@ -118,9 +118,8 @@ public final class MessagingAdmin {
 
     /// Deletes a topic with all its messages.
     public Answer<Long> deleteTopic(String name) {
-        return change(
-                MessagingGrpc.getDeleteTopicMethod(),
-                DeleteTopicRequest.newBuilder().setTopic(name).build());
+        var request = DeleteTopicRequest.newBuilder().setTopic(name);
+        return change(MessagingGrpc.getDeleteTopicMethod(), request.build());
     }
 
     /// Returns one page of the topics.
@@ -128,18 +127,16 @@ public final class MessagingAdmin {
     /// @param page [Page#next()] of the previous page; empty for the first page
     public Answer<Page<TopicState>> topics(String page) {
         ListTopicsRequest request = ListTopicsRequest.newBuilder().setPage(page).build();
-        return rpc.call(
+        return rpc.read(
                 MessagingGrpc.getListTopicsMethod(),
                 request,
-                RetryMode.READ,
                 found -> new Page<>(TOPIC.applyAll(found.getTopicsList()), found.getNextPage()));
     }
 
     public Answer<TopicState> topic(String name) {
         ListTopicsRequest request =
                 ListTopicsRequest.newBuilder().setTopic(name).build();
-        return rpc.call(
-                MessagingGrpc.getListTopicsMethod(), request, RetryMode.READ, found -> TOPIC.apply(found.getTopics(0)));
+        return rpc.read(MessagingGrpc.getListTopicsMethod(), request, found -> TOPIC.apply(found.getTopics(0)));
     }
 
     /// Returns one page of the stored messages that have an id. A page can be empty although more
@@ -169,18 +166,16 @@ public final class MessagingAdmin {
     public Answer<List<GroupProgress>> trace(ReceivedMessage message) {
         var request = TraceMessageRequest.newBuilder().setTopic(message.topic());
         request.getPositionBuilder().setQueue(message.queue()).setOffset(message.offset());
-        return rpc.call(
+        return rpc.read(
                 MessagingGrpc.getTraceMethod(),
                 request.build(),
-                RetryMode.READ,
                 found -> found.getGroupsList().stream().map(GroupProgress::of).toList());
     }
 
     private Answer<Page<ReceivedMessage>> find(FindMessagesRequest request) {
-        return rpc.call(
+        return rpc.read(
                 MessagingGrpc.getFindMethod(),
                 request,
-                RetryMode.READ,
                 found -> new Page<>(
                         found.getMessagesList().stream()
                                 .map(wire -> new ReceivedMessage(request.getTopic(), "", wire))
@@ -209,9 +204,8 @@ public final class MessagingAdmin {
 
     /// Deletes a group. Its dead letters stay.
     public Answer<Long> deleteGroup(String name) {
-        return change(
-                MessagingGrpc.getDeleteGroupMethod(),
-                DeleteGroupRequest.newBuilder().setGroup(name).build());
+        var request = DeleteGroupRequest.newBuilder().setGroup(name);
+        return change(MessagingGrpc.getDeleteGroupMethod(), request.build());
     }
 
     /// Returns one page of the consumer groups.
@@ -219,18 +213,16 @@ public final class MessagingAdmin {
     /// @param page [Page#next()] of the previous page; empty for the first page
     public Answer<Page<GroupState>> groups(String page) {
         ListGroupsRequest request = ListGroupsRequest.newBuilder().setPage(page).build();
-        return rpc.call(
+        return rpc.read(
                 MessagingGrpc.getListGroupsMethod(),
                 request,
-                RetryMode.READ,
                 found -> new Page<>(GROUP.applyAll(found.getGroupsList()), found.getNextPage()));
     }
 
     public Answer<GroupState> group(String name) {
         ListGroupsRequest request =
                 ListGroupsRequest.newBuilder().setGroup(name).build();
-        return rpc.call(
-                MessagingGrpc.getListGroupsMethod(), request, RetryMode.READ, found -> GROUP.apply(found.getGroups(0)));
+        return rpc.read(MessagingGrpc.getListGroupsMethod(), request, found -> GROUP.apply(found.getGroups(0)));
     }
 
     /// Moves a group's position in a topic to the first message that is not older than `time`. The
@@ -293,7 +285,7 @@ public final class MessagingAdmin {
     }
 
     private <Q> Answer<Integer> count(MethodDescriptor<Q, DeadLettersResponse> method, Q request) {
-        return rpc.call(method, request, RetryMode.WRITE, DeadLettersResponse::getCount);
+        return rpc.write(method, request, DeadLettersResponse::getCount);
     }
 
     private Answer<Integer> replay(String topic, String group, long from, int before) {

@@ -194,7 +194,7 @@ public final class Topic {
                 .setHandle(message.handle())
                 .setExpiresAfterMillis(Math.max(1, time.toMillis()))
                 .build();
-        return rpc().call(MessagingGrpc.getExtendMethod(), request, RetryMode.WRITE, message::renewed);
+        return rpc().write(MessagingGrpc.getExtendMethod(), request, message::renewed);
     }
 
     private Answer<Integer> settle(String group, List<ReceivedMessage> messages, Settlement outcome, long delayMillis) {
@@ -232,11 +232,7 @@ public final class Topic {
                 .setWaitMillis((int) wait.toMillis())
                 .build();
         return rpc().waiting(wait.plus(rpc().timeout()))
-                .call(
-                        MessagingGrpc.getFetchMethod(),
-                        request,
-                        RetryMode.READ,
-                        response -> received("", response.getMessagesList()));
+                .read(MessagingGrpc.getFetchMethod(), request, response -> received("", response.getMessagesList()));
     }
 
     private List<ReceivedMessage> received(String group, List<io.althing.api.v1.ReceivedMessage> messages) {

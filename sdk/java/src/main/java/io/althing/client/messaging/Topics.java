@@ -142,10 +142,9 @@ public final class Topics implements AutoCloseable {
                 return result.apply(response);
             });
         }
-        return rpc.call(
+        return rpc.read(
                         KeyTransactionsGrpc.getReadMethod(),
                         ReadKeysRequest.getDefaultInstance(),
-                        RetryMode.READ,
                         ReadKeysResponse::getFeatureLevel)
                 .then(level -> {
                     StepSupport.require(level);

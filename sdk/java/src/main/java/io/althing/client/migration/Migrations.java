@@ -36,11 +36,11 @@ public final class Migrations {
     }
 
     public Answer<ListMigrationsResponse> list(ListMigrationsRequest request) {
-        return rpc.call(MigrationsGrpc.getListMethod(), request, RetryMode.READ, Function.identity());
+        return rpc.read(MigrationsGrpc.getListMethod(), request, Function.identity());
     }
 
     public Answer<Migration> begin(BeginMigrationRequest request) {
-        return rpc.call(MigrationsGrpc.getBeginMethod(), request, RetryMode.WRITE, Function.identity());
+        return rpc.write(MigrationsGrpc.getBeginMethod(), request, Function.identity());
     }
 
     public Answer<Migration> claim(ClaimMigrationRequest request) {
@@ -48,11 +48,11 @@ public final class Migrations {
     }
 
     public Answer<Migration> report(ReportMigrationRequest request) {
-        return rpc.call(MigrationsGrpc.getReportMethod(), request, RetryMode.WRITE, Function.identity());
+        return rpc.write(MigrationsGrpc.getReportMethod(), request, Function.identity());
     }
 
     public Answer<Migration> move(MoveMigrationRequest request) {
-        return rpc.call(MigrationsGrpc.getMoveMethod(), request, RetryMode.WRITE, Function.identity());
+        return rpc.write(MigrationsGrpc.getMoveMethod(), request, Function.identity());
     }
 
     public Answer<Migration> recordComparison(RecordMigrationComparisonRequest request) {
@@ -61,18 +61,18 @@ public final class Migrations {
     }
 
     public Answer<Migration> finish(FinishMigrationRequest request) {
-        return rpc.call(MigrationsGrpc.getFinishMethod(), request, RetryMode.WRITE, Function.identity());
+        return rpc.write(MigrationsGrpc.getFinishMethod(), request, Function.identity());
     }
 
     public Answer<ReadMigrationItemsResponse> read(ReadMigrationItemsRequest request) {
-        return rpc.call(MigrationsGrpc.getReadMethod(), request, RetryMode.READ, Function.identity());
+        return rpc.read(MigrationsGrpc.getReadMethod(), request, Function.identity());
     }
 
     public Answer<WriteMigrationItemsResponse> write(WriteMigrationItemsRequest request) {
-        return rpc.call(MigrationsGrpc.getWriteMethod(), request, RetryMode.WRITE, Function.identity());
+        return rpc.write(MigrationsGrpc.getWriteMethod(), request, Function.identity());
     }
 
     public Answer<MigrationChangesResponse> changes(MigrationChangesRequest request) {
-        return rpc.call(MigrationsGrpc.getChangesMethod(), request, RetryMode.READ, Function.identity());
+        return rpc.read(MigrationsGrpc.getChangesMethod(), request, Function.identity());
     }
 }

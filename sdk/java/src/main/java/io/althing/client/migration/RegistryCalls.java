@@ -24,7 +24,7 @@ public final class RegistryCalls {
     }
 
     public Answer<ListInstancesResponse> listInstances(ListInstancesRequest request) {
-        return rpc.call(ServicesGrpc.getListInstancesMethod(), request, RetryMode.READ, Function.identity());
+        return rpc.read(ServicesGrpc.getListInstancesMethod(), request, Function.identity());
     }
 
     public Answer<RegisterInstanceResponse> register(RegisterInstanceRequest request) {

@@ -6,7 +6,6 @@ import io.althing.api.v1.TakePermitsRequest;
 import io.althing.client.error.AlthingException;
 import io.althing.client.error.ClientClosedException;
 import io.althing.client.rpc.Answer;
-import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import io.althing.client.rpc.ScheduledTask;
 import java.time.Duration;
@@ -114,10 +113,9 @@ public final class RateLimiter implements AutoCloseable {
                 .build();
         // Mark the request as a read, so that it is retried. That is safe: the permits in a lost response are
         // wasted, never used twice.
-        PermitSource source = wanted -> rpc.call(
+        PermitSource source = wanted -> rpc.read(
                 RateLimitsGrpc.getTakeMethod(),
                 request.toBuilder().setWanted(wanted).build(),
-                RetryMode.READ,
                 answer -> new PermitSource.Taken(
                         answer.getGranted(), TimeUnit.MILLISECONDS.toNanos(answer.getWaitMillis())));
         return new RateLimiter(name, rate, source, new Scheduling(System::nanoTime, rpc::after, rpc.callbacks()));

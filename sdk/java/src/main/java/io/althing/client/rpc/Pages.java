@@ -34,6 +34,6 @@ public final class Pages {
             Function<String, Q> request,
             Function<P, List<T>> items,
             Function<P, String> nextToken) {
-        return stream(token -> rpc.call(method, request.apply(token), RetryMode.READ, page -> page), items, nextToken);
+        return stream(token -> rpc.read(method, request.apply(token), page -> page), items, nextToken);
     }
 }

@@ -139,6 +139,17 @@ public final class Rpc {
         return call(method, request, UnaryOperator.identity(), retryMode, decode);
     }
 
+    /// Sends a request that changes nothing, so that it can always be repeated.
+    public <Q, A, T> Answer<T> read(MethodDescriptor<Q, A> method, Q request, Function<? super A, ? extends T> decode) {
+        return call(method, request, RetryMode.READ, decode);
+    }
+
+    /// Sends a request that is repeated only if it has certainly had no effect.
+    public <Q, A, T> Answer<T> write(
+            MethodDescriptor<Q, A> method, Q request, Function<? super A, ? extends T> decode) {
+        return call(method, request, RetryMode.WRITE, decode);
+    }
+
     /// Sends a request like [#call], but lets the caller modify it for retries that may be
     /// duplicates.
     ///

@@ -251,7 +251,7 @@ public final class RemoteStack {
     }
 
     private <Q, A> A get(MethodDescriptor<Q, A> method, Q request) {
-        return rpc.call(method, request, RetryMode.READ, Function.<A>identity()).await();
+        return rpc.read(method, request, Function.<A>identity()).await();
     }
 
     /// Sends a change and waits for the response. Interrupts do not end the wait, so that an apply

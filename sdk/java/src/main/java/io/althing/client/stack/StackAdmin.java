@@ -9,7 +9,6 @@ import io.althing.api.v1.StackRequest;
 import io.althing.api.v1.StacksGrpc;
 import io.althing.api.v1.UnlockStateRequest;
 import io.althing.client.rpc.Answer;
-import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
@@ -47,7 +46,7 @@ public final class StackAdmin {
     }
 
     private Answer<List<StackSummary>> list(ListStacksRequest request, List<StackSummary> found) {
-        var page = rpc.call(StacksGrpc.getListMethod(), request, RetryMode.READ, Function.identity());
+        var page = rpc.read(StacksGrpc.getListMethod(), request, Function.identity());
         return page.then(response -> {
             found.addAll(StackSummary.MAPPING.applyAll(response.getStacksList()));
             return response.getNextPage().isEmpty()
@@ -64,10 +63,9 @@ public final class StackAdmin {
         var request =
                 CompareStatesRequest.newBuilder().setName(name).setFrom(from).setTo(to);
         return rpc.waiting(LONG_TIMEOUT)
-                .call(
+                .read(
                         StacksGrpc.getCompareMethod(),
                         request.build(),
-                        RetryMode.READ,
                         response -> new Differences(response.getFrom(), response.getTo(), response.getText()));
     }
 
@@ -75,15 +73,13 @@ public final class StackAdmin {
     /// version. It is refused while the state is locked.
     public Answer<Long> restore(String name, long version) {
         var request = StackRequest.newBuilder().setName(name).setNumber(version);
-        return rpc.waiting(LONG_TIMEOUT)
-                .call(StacksGrpc.getRestoreMethod(), request.build(), RetryMode.WRITE, StackChanged::getNumber);
+        return rpc.waiting(LONG_TIMEOUT).write(StacksGrpc.getRestoreMethod(), request.build(), StackChanged::getNumber);
     }
 
     /// Deletes a stack with its history. It is refused while the state is locked or has a journal.
     public Answer<Boolean> delete(String name) {
-        return change(
-                StacksGrpc.getDeleteMethod(),
-                StackRequest.newBuilder().setName(name).build());
+        var request = StackRequest.newBuilder().setName(name);
+        return change(StacksGrpc.getDeleteMethod(), request.build());
     }
 
     /// Releases another client's lock by force. That client's later writes are rejected.
@@ -91,17 +87,15 @@ public final class StackAdmin {
     /// @param lockId the id of the lock to release; the request fails if a different lock is held.
     ///     Pass an empty id to release any lock.
     public Answer<Boolean> forceUnlock(String name, String lockId) {
-        return change(
-                StacksGrpc.getForceUnlockMethod(),
-                UnlockStateRequest.newBuilder().setName(name).setLockId(lockId).build());
+        var request = UnlockStateRequest.newBuilder().setName(name).setLockId(lockId);
+        return change(StacksGrpc.getForceUnlockMethod(), request.build());
     }
 
     /// Empties the journal, which records the changes of an interrupted apply that are not in the
     /// state yet. The stack then forgets those changes.
     public Answer<Boolean> discardJournal(String name) {
-        return change(
-                StacksGrpc.getDiscardJournalMethod(),
-                StackRequest.newBuilder().setName(name).build());
+        var request = StackRequest.newBuilder().setName(name);
+        return change(StacksGrpc.getDiscardJournalMethod(), request.build());
     }
 
     /// Sets how long a lock that has no lease may be held without a write before it expires. This
@@ -135,6 +129,6 @@ public final class StackAdmin {
     }
 
     private <Q> Answer<Boolean> change(MethodDescriptor<Q, StackChanged> method, Q request) {
-        return rpc.call(method, request, RetryMode.WRITE, response -> true);
+        return rpc.write(method, request, response -> true);
     }
 }

@@ -10,7 +10,6 @@ import io.althing.api.v1.StandbyStatusRequest;
 import io.althing.api.v1.StandbyStatusResponse;
 import io.althing.api.v1.StandbysGrpc;
 import io.althing.client.rpc.Answer;
-import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import java.time.Duration;
 import java.time.Instant;
@@ -115,8 +114,7 @@ public final class Standbys {
     }
 
     public Answer<Status> status() {
-        return rpc.call(
-                StandbysGrpc.getStatusMethod(), StandbyStatusRequest.getDefaultInstance(), RetryMode.READ, STATUS);
+        return rpc.read(StandbysGrpc.getStatusMethod(), StandbyStatusRequest.getDefaultInstance(), STATUS);
     }
 
     /// Makes this standby the primary in a planned switch, which loses nothing. It fails unless the
@@ -141,16 +139,12 @@ public final class Standbys {
 
     private Answer<Promoted> promote(PromoteStandbyRequest request) {
         return rpc.waiting(PROMOTION_TIMEOUT.plusMillis(Math.max(0, request.getLockWaitMillis())))
-                .call(StandbysGrpc.getPromoteMethod(), request, RetryMode.WRITE, PROMOTED);
+                .write(StandbysGrpc.getPromoteMethod(), request, PROMOTED);
     }
 
     /// Makes a retired primary a standby, or lets a standby follow another cluster. A full copy
     /// from the member's `--standby-of` then replaces all data.
     public Answer<Boolean> rejoin() {
-        return rpc.call(
-                StandbysGrpc.getRejoinMethod(),
-                RejoinStandbyRequest.getDefaultInstance(),
-                RetryMode.WRITE,
-                answer -> true);
+        return rpc.write(StandbysGrpc.getRejoinMethod(), RejoinStandbyRequest.getDefaultInstance(), answer -> true);
     }
 }

@@ -42,11 +42,8 @@ public final class TaskAdmin {
 
     /// Returns nodes, jobs, actors and placement groups. Linearizable.
     public Answer<TaskState> state() {
-        return rpc.call(
-                TasksGrpc.getViewMethod(),
-                ViewTasksRequest.newBuilder().setPool(pool).build(),
-                RetryMode.READ,
-                STATE);
+        var request = ViewTasksRequest.newBuilder().setPool(pool);
+        return rpc.read(TasksGrpc.getViewMethod(), request.build(), STATE);
     }
 
     /// Returns the recent calls and existing objects that the responding member knows of.
@@ -59,7 +56,7 @@ public final class TaskAdmin {
                 .setJob(job)
                 .setLimit(limit)
                 .build();
-        return rpc.call(TasksGrpc.getListReportsMethod(), request, RetryMode.READ, TaskActivity::of);
+        return rpc.read(TasksGrpc.getListReportsMethod(), request, TaskActivity::of);
     }
 
     /// Kills an actor permanently and frees its name. Does nothing if the actor is dead or unknown.

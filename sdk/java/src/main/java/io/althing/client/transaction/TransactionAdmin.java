@@ -45,10 +45,9 @@ public final class TransactionAdmin {
         if (state != null) {
             request.setState(TransactionState.valueOf(state.name()));
         }
-        return rpc.call(
+        return rpc.read(
                 TransactionsGrpc.getListMethod(),
                 request.build(),
-                RetryMode.READ,
                 found -> new Page(
                         found.getTransactionsList().stream()
                                 .map(TransactionSummary::of)
@@ -60,7 +59,7 @@ public final class TransactionAdmin {
     /// all branches together are too large.
     public Answer<TransactionDescription> describe(String id, String branch) {
         var request = GetTransactionRequest.newBuilder().setId(id).setBranch(branch);
-        return rpc.call(TransactionsGrpc.getGetMethod(), request.build(), RetryMode.READ, TransactionDescription::of);
+        return rpc.read(TransactionsGrpc.getGetMethod(), request.build(), TransactionDescription::of);
     }
 
     /// Retries the pending call of a branch now, without waiting for its retry delay.

@@ -247,7 +247,7 @@ public final class Transactions implements AutoCloseable {
     public Answer<TransactionDescription> describe(String id) {
         GetTransactionRequest request =
                 GetTransactionRequest.newBuilder().setId(id).build();
-        return rpc.call(TransactionsGrpc.getGetMethod(), request, RetryMode.READ, TransactionDescription::of);
+        return rpc.read(TransactionsGrpc.getGetMethod(), request, TransactionDescription::of);
     }
 
     /// Completes when a transaction is over: when all its calls have succeeded. Continues to wait

@@ -196,8 +196,8 @@ final class ClusterControlStore implements ControlStore {
                 .setKnownRevision(last.revision())
                 .setWaitMillis(millis);
         TaskView view = (millis == 0 ? rpc : rpc.waiting(BRIEF.plusMillis(millis)))
-                .<ViewTasksRequest, TaskView, TaskView>call(
-                        TasksGrpc.getViewMethod(), request.build(), RetryMode.READ, response -> response)
+                .<ViewTasksRequest, TaskView, TaskView>read(
+                        TasksGrpc.getViewMethod(), request.build(), response -> response)
                 .await();
         if (view.getRevision() > last.revision()) {
             known.accumulateAndGet(
@@ -224,7 +224,7 @@ final class ClusterControlStore implements ControlStore {
                 .map(member -> member.taskAdmin()
                         .rpc()
                         .withTimeout(BRIEF)
-                        .call(TasksGrpc.getReportMethod(), message, RetryMode.WRITE, response -> true)
+                        .write(TasksGrpc.getReportMethod(), message, response -> true)
                         .future())
                 .toArray(CompletableFuture<?>[]::new));
     }

@@ -119,12 +119,7 @@ public final class SimFile {
     }
 
     private static boolean isZero(byte[] bytes) {
-        for (byte each : bytes) {
-            if (each != 0) {
-                return false;
-            }
-        }
-        return true;
+        return Arrays.equals(bytes, new byte[bytes.length]);
     }
 
     private void make(Pending change) {

@@ -86,13 +86,12 @@ public final class MigrateCtl implements AutoCloseable {
     }
 
     public MigrateCtl(TestCluster cluster, String sourcePassword) {
-        this.environment = Map.of(
-                "XDG_STATE_HOME",
-                Path.of("target", "state").toAbsolutePath().toString(),
-                "ALTHING_ENDPOINTS",
-                String.join(",", cluster.urls()),
-                "ALTHING_FROM_PASSWORD",
-                sourcePassword);
+        this.environment = Map.ofEntries(
+                Map.entry(
+                        "XDG_STATE_HOME",
+                        Path.of("target", "state").toAbsolutePath().toString()),
+                Map.entry("ALTHING_ENDPOINTS", String.join(",", cluster.urls())),
+                Map.entry("ALTHING_FROM_PASSWORD", sourcePassword));
     }
 
     /// Starts `ctl migrate` with these words, which are separated by spaces.

@@ -26,21 +26,14 @@ public final class StringFormats {
             Pattern.compile("[\\da-f]{8}-?[\\da-f]{4}-?(.)[\\da-f]{3}-?(.)[\\da-f]{3}-?[\\da-f]{12}");
     private static final Pattern DURATION_PART =
             Pattern.compile("(\\d{1,19}(?:\\.\\d{0,19})?|\\.\\d{1,19})(ns|us|µs|μs|ms|s|m|h|d|w)");
-    private static final Map<String, Long> NANOS = Map.of(
-            "ns",
-            1L,
-            "ms",
-            1_000_000L,
-            "s",
-            1_000_000_000L,
-            "m",
-            60_000_000_000L,
-            "h",
-            3_600_000_000_000L,
-            "d",
-            86_400_000_000_000L,
-            "w",
-            604_800_000_000_000L);
+    private static final Map<String, Long> NANOS = Map.ofEntries(
+            Map.entry("ns", 1L),
+            Map.entry("ms", 1_000_000L),
+            Map.entry("s", 1_000_000_000L),
+            Map.entry("m", 60_000_000_000L),
+            Map.entry("h", 3_600_000_000_000L),
+            Map.entry("d", 86_400_000_000_000L),
+            Map.entry("w", 604_800_000_000_000L));
 
     private static final Predicate<String> DNS_LABEL = named(NameFormat.DNS_LABEL);
     private static final Predicate<String> DNS_1035_LABEL = named(NameFormat.DNS_1035_LABEL);

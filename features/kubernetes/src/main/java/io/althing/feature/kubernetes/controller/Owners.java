@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.object.Metadata;
-import io.althing.feature.kubernetes.object.ObjectJson;
 import java.util.Set;
 
 /// Reads and writes `metadata.ownerReferences`.
@@ -40,8 +39,7 @@ public final class Owners {
     /// returned.
     public static ObjectNode release(ObjectNode object, Set<String> ownerUids) {
         ArrayNode owners = Metadata.of(object).withArrayProperty("ownerReferences");
-        if (ObjectJson.removeIf(
-                        owners, owner -> ownerUids.contains(owner.path("uid").asText()))
+        if (owners.removeIf(owner -> ownerUids.contains(owner.path("uid").asText()))
                 .isEmpty()) {
             Metadata.of(object).remove("ownerReferences");
         }

@@ -40,9 +40,8 @@ public final class StatusConditions {
     }
 
     public static void remove(ObjectNode status, String type) {
-        if (ObjectJson.removeIf(
-                        status.withArrayProperty("conditions"),
-                        each -> each.path("type").asText().equals(type))
+        if (status.withArrayProperty("conditions")
+                .removeIf(each -> each.path("type").asText().equals(type))
                 .isEmpty()) {
             status.remove("conditions");
         }

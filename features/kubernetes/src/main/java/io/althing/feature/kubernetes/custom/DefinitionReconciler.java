@@ -116,9 +116,9 @@ public final class DefinitionReconciler implements ObjectReconciler {
         List<ObjectKey> left = context.stored().find(all, null, null, 1);
         if (left.isEmpty()) {
             ObjectNode released = definition.deepCopy();
-            ObjectJson.removeIf(
-                    Metadata.of(released).withArrayProperty("finalizers"),
-                    each -> each.asText().equals(CustomResources.CLEANUP_FINALIZER));
+            Metadata.of(released)
+                    .withArrayProperty("finalizers")
+                    .removeIf(each -> each.asText().equals(CustomResources.CLEANUP_FINALIZER));
             return context.api().update(ApiResource.DEFINITIONS, released, context.options());
         }
         List<ObjectKey> pending = batches.next(key, all.and(each -> !each.isDeleting()), null);

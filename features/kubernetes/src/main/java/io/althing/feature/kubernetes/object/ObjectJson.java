@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
@@ -90,16 +89,6 @@ public final class ObjectJson {
         List<String> texts = new ArrayList<>(array.size());
         array.forEach(each -> texts.add(each.asText()));
         return texts;
-    }
-
-    /// Removes the matching items from an array, in place, and returns the array.
-    public static ArrayNode removeIf(ArrayNode array, Predicate<JsonNode> isRemoved) {
-        for (int i = array.size() - 1; i >= 0; i--) {
-            if (isRemoved.test(array.get(i))) {
-                array.remove(i);
-            }
-        }
-        return array;
     }
 
     /// Returns the items of an array as a stream, which is empty if the node is missing.

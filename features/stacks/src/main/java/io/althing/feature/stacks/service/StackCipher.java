@@ -7,13 +7,12 @@ import io.althing.platform.error.RequestErrors;
 import io.althing.platform.error.RequestException;
 import io.althing.platform.expansion.Expansion;
 import io.althing.platform.secret.MasterKeys;
+import io.althing.platform.state.AesGcm;
 import io.althing.store.data.Bytes;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Map;
@@ -21,8 +20,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
-import javax.crypto.Cipher;
-import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
@@ -31,8 +28,6 @@ import org.jspecify.annotations.Nullable;
 /// block.
 public final class StackCipher {
     private static final int KEY_BYTES = 32;
-    private static final int NONCE_BYTES = 12;
-    private static final int TAG_BITS = 128;
     private static final int CACHE_MAX = 1_000;
 
     private final Supplier<@Nullable MasterKeys> masterKeys;
@@ -105,23 +100,16 @@ public final class StackCipher {
         if (key == null) {
             return new Sealed(false, Bytes.wrap(compressed), 0);
         }
-        byte[] nonce = new byte[NONCE_BYTES];
+        byte[] nonce = new byte[AesGcm.NONCE_BYTES];
         random.nextBytes(nonce);
-        try {
-            byte[] encrypted = cipher(Cipher.ENCRYPT_MODE, key, place, nonce).doFinal(compressed);
-            var both = ByteBuffer.allocate(NONCE_BYTES + encrypted.length);
-            return new Sealed(true, Bytes.wrap(both.put(nonce).put(encrypted).array()), key.id());
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java runtime has AES", e);
-        }
+        return new Sealed(true, Bytes.wrap(AesGcm.seal(available(key), place, nonce, compressed)), key.id());
     }
 
     byte[] open(@Nullable WrappedKey key, String place, Sealed sealed) {
         byte[] bytes = sealed.bytes().array();
         try {
             if (sealed.isEncrypted() && key != null) {
-                bytes = cipher(Cipher.DECRYPT_MODE, key, place, bytes)
-                        .doFinal(bytes, NONCE_BYTES, bytes.length - NONCE_BYTES);
+                bytes = AesGcm.open(available(key), place, bytes);
             }
             try (var in = Expansion.inflating(new ByteArrayInputStream(bytes))) {
                 return in.readAllBytes();
@@ -142,19 +130,16 @@ public final class StackCipher {
         return compressed.toByteArray();
     }
 
-    private Cipher cipher(int mode, WrappedKey key, String place, byte[] nonce) throws GeneralSecurityException {
-        var cipher = Cipher.getInstance("AES/GCM/NoPadding");
-        try {
-            cipher.init(mode, unwrapped(key), new GCMParameterSpec(TAG_BITS, nonce, 0, NONCE_BYTES));
-        } catch (IOException e) {
-            throw unavailable(e);
-        }
-        cipher.updateAAD(place.getBytes(StandardCharsets.UTF_8));
-        return cipher;
-    }
-
     private static RequestException unavailable(IOException problem) {
         return RequestErrors.withReason(
                 ErrorKind.UNAVAILABLE, "the stack cannot be read or written: " + problem.getMessage(), "NO_MASTER_KEY");
+    }
+
+    private SecretKeySpec available(WrappedKey key) {
+        try {
+            return unwrapped(key);
+        } catch (IOException e) {
+            throw unavailable(e);
+        }
     }
 }

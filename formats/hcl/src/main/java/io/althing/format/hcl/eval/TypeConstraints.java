@@ -17,19 +17,13 @@ public final class TypeConstraints {
     /// and treated as `any`.
     public static Type parse(Expr expression, Diagnostics diagnostics) {
         if (expression instanceof Expr.Variable variable) {
-            Type type = Map.of(
-                            "string",
-                            Type.STRING,
-                            "number",
-                            Type.NUMBER,
-                            "bool",
-                            Type.BOOL,
-                            "any",
-                            Type.DYNAMIC,
-                            "list",
-                            new Type.ListOf(Type.DYNAMIC),
-                            "map",
-                            new Type.MapOf(Type.DYNAMIC))
+            Type type = Map.ofEntries(
+                            Map.entry("string", Type.STRING),
+                            Map.entry("number", Type.NUMBER),
+                            Map.entry("bool", Type.BOOL),
+                            Map.entry("any", Type.DYNAMIC),
+                            Map.entry("list", new Type.ListOf(Type.DYNAMIC)),
+                            Map.entry("map", new Type.MapOf(Type.DYNAMIC)))
                     .get(variable.name());
             if (type != null) {
                 return type;

@@ -22,19 +22,13 @@ public final class Builtins {
         FileFunctions.addTo(ALL);
         CidrFunctions.addTo(ALL);
         TimeFunctions.addTo(ALL);
-        Map.of(
-                        "tostring",
-                        Type.STRING,
-                        "tonumber",
-                        Type.NUMBER,
-                        "tobool",
-                        Type.BOOL,
-                        "tolist",
-                        new Type.ListOf(Type.DYNAMIC),
-                        "toset",
-                        new Type.SetOf(Type.DYNAMIC),
-                        "tomap",
-                        new Type.MapOf(Type.DYNAMIC))
+        Map.ofEntries(
+                        Map.entry("tostring", Type.STRING),
+                        Map.entry("tonumber", Type.NUMBER),
+                        Map.entry("tobool", Type.BOOL),
+                        Map.entry("tolist", new Type.ListOf(Type.DYNAMIC)),
+                        Map.entry("toset", new Type.SetOf(Type.DYNAMIC)),
+                        Map.entry("tomap", new Type.MapOf(Type.DYNAMIC)))
                 .forEach((name, type) -> ALL.put(
                         name,
                         Builtin.any(

@@ -57,7 +57,7 @@ record KernelRights(List<String> available, JsonNode profile) {
     /// Returns the profile with only the rules for this machine and these capabilities.
     JsonNode seccomp(List<String> capabilities) {
         ObjectNode result = profile.deepCopy();
-        ObjectJson.removeIf(result.withArrayProperty("syscalls"), rule -> {
+        result.withArrayProperty("syscalls").removeIf(rule -> {
             List<String> architectures = ObjectJson.texts(rule.at("/includes/arches"));
             return (!architectures.isEmpty() && !architectures.contains(ARCHITECTURE))
                     || ObjectJson.texts(rule.at("/excludes/arches")).contains(ARCHITECTURE)

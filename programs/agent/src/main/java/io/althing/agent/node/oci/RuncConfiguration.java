@@ -78,10 +78,9 @@ final class RuncConfiguration {
             linux.remove(List.of("maskedPaths", "readonlyPaths"));
             linux.withObject("/resources/devices/0").put("allow", true);
             ArrayNode mounts = root.withArrayProperty("mounts");
-            ObjectJson.removeIf(
-                    mounts, each -> each.path("destination").asText().startsWith("/dev"));
-            mounts.forEach(each -> ObjectJson.removeIf(
-                    each.withArrayProperty("options"), option -> option.asText().equals("ro")));
+            mounts.removeIf(each -> each.path("destination").asText().startsWith("/dev"));
+            mounts.forEach(each -> each.withArrayProperty("options")
+                    .removeIf(option -> option.asText().equals("ro")));
             bind("/dev", Path.of("/dev"), false);
         } else if (!profile.equals("Unconfined")) {
             linux.set("seccomp", rights.seccomp(capabilities));

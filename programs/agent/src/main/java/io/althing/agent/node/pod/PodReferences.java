@@ -160,13 +160,10 @@ final class PodReferences {
         }
         return !isWanted
                 ? Map.of()
-                : Map.of(
-                        "token",
-                        token(ObjectJson.object()),
-                        "ca.crt",
-                        host.cluster().apiCertificate(),
-                        "namespace",
-                        Metadata.namespace(pod.get()));
+                : Map.ofEntries(
+                        Map.entry("token", token(ObjectJson.object())),
+                        Map.entry("ca.crt", host.cluster().apiCertificate()),
+                        Map.entry("namespace", Metadata.namespace(pod.get())));
     }
 
     Path folderOf(String claim, @Nullable Integer group) throws IOException {

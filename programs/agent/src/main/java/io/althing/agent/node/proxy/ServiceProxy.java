@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.agent.node.api.NodeEvent;
 import io.althing.agent.node.api.Wakeups;
 import io.althing.agent.node.runtime.PodNetwork;
-import io.althing.feature.kubernetes.object.ObjectJson;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -89,9 +88,8 @@ public final class ServiceProxy implements AutoCloseable {
             return slice;
         }
         ObjectNode part = slice.deepCopy();
-        ObjectJson.removeIf(
-                part.withArrayProperty("endpoints"),
-                each -> network.contains(each.at("/addresses/0").asText())
+        part.withArrayProperty("endpoints")
+                .removeIf(each -> network.contains(each.at("/addresses/0").asText())
                         && !each.path("nodeName").asText(node).equals(node));
         return part;
     }

@@ -75,15 +75,11 @@ public final class ProcessRuntime implements ContainerRuntime, PodSandbox {
             prepareRoot(spec);
             launcher.prepare(spec);
             String ownMarker = marker + spec.id() + "/";
-            Map<String, String> environment = new TreeMap<>(Map.of(
-                    "PATH",
-                    searchPath,
-                    "LANG",
-                    "C.UTF-8",
-                    "HOME",
-                    spec.root().toString(),
-                    "TMPDIR",
-                    spec.root().resolve("tmp").toString()));
+            Map<String, String> environment = new TreeMap<>(Map.ofEntries(
+                    Map.entry("PATH", searchPath),
+                    Map.entry("LANG", "C.UTF-8"),
+                    Map.entry("HOME", spec.root().toString()),
+                    Map.entry("TMPDIR", spec.root().resolve("tmp").toString())));
             environment.putAll(spec.environment());
             environment.put(ProcessTrees.VARIABLE, ownMarker);
             if (spec.view() instanceof PrivateView view) {

@@ -219,13 +219,10 @@ public final class NacosApi implements AutoCloseable {
     }
 
     private static Map<String, String> names(boolean isFirst, FileKey key) {
-        return new TreeMap<>(Map.of(
-                isFirst ? "tenant" : "namespaceId",
-                key.tenant(),
-                isFirst ? "group" : "groupName",
-                key.group(),
-                "dataId",
-                key.dataId()));
+        return new TreeMap<>(Map.ofEntries(
+                Map.entry(isFirst ? "tenant" : "namespaceId", key.tenant()),
+                Map.entry(isFirst ? "group" : "groupName", key.group()),
+                Map.entry("dataId", key.dataId())));
     }
 
     /// Lists the files of a namespace, or of all namespaces for `*`.
@@ -234,13 +231,10 @@ public final class NacosApi implements AutoCloseable {
         Map<String, String> query = names(isFirst, new FileKey(namespace, "", ""));
         List<FileKey> all = new ArrayList<>();
         for (int number = 1; ; number++) {
-            query.putAll(Map.of(
-                    "search",
-                    namespace.equals("*") ? "blur" : "accurate",
-                    "pageNo",
-                    "" + number,
-                    "pageSize",
-                    "" + PAGE_FILES));
+            query.putAll(Map.ofEntries(
+                    Map.entry("search", namespace.equals("*") ? "blur" : "accurate"),
+                    Map.entry("pageNo", "" + number),
+                    Map.entry("pageSize", "" + PAGE_FILES)));
             JsonNode page = get("/cs/configs", "/cs/config/list", query);
             List<JsonNode> items = list(field(page, "pageItems"), "files");
             items.forEach(each -> all.add(new FileKey(
@@ -301,13 +295,10 @@ public final class NacosApi implements AutoCloseable {
 
     private Map<String, String> parameters(Service service, Map<String, String> more) throws IOException {
         Map<String, String> all = new TreeMap<>(more);
-        all.putAll(Map.of(
-                "namespaceId",
-                service.namespace(),
-                "groupName",
-                service.group(),
-                "serviceName",
-                hasFirstApi() ? service.group() + "@@" + service.name() : service.name()));
+        all.putAll(Map.ofEntries(
+                Map.entry("namespaceId", service.namespace()),
+                Map.entry("groupName", service.group()),
+                Map.entry("serviceName", hasFirstApi() ? service.group() + "@@" + service.name() : service.name())));
         return all;
     }
 

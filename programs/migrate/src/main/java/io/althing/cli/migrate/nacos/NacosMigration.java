@@ -188,13 +188,10 @@ public final class NacosMigration extends MigrateCommand {
                 each -> target().upload(
                                 "PUT",
                                 "/v1/console/namespaces",
-                                Map.of(
-                                        "namespace",
-                                        each.id(),
-                                        "namespaceShowName",
-                                        each.name(),
-                                        "namespaceDesc",
-                                        each.description()))));
+                                Map.ofEntries(
+                                        Map.entry("namespace", each.id()),
+                                        Map.entry("namespaceShowName", each.name()),
+                                        Map.entry("namespaceDesc", each.description())))));
     }
 
     private void addFiles(List<File> files, Inventory inventory) {
@@ -257,20 +254,13 @@ public final class NacosMigration extends MigrateCommand {
         target().upload(
                         "POST",
                         "/v1/cs/configs",
-                        Map.of(
-                                "tenant",
-                                file.namespace(),
-                                "group",
-                                entry.group(),
-                                "dataId",
-                                entry.dataId(),
-                                "content",
-                                entry.content(),
-                                "type",
-                                entry.type(),
-                                "appName",
-                                entry.app(),
-                                "desc",
-                                entry.description()));
+                        Map.ofEntries(
+                                Map.entry("tenant", file.namespace()),
+                                Map.entry("group", entry.group()),
+                                Map.entry("dataId", entry.dataId()),
+                                Map.entry("content", entry.content()),
+                                Map.entry("type", entry.type()),
+                                Map.entry("appName", entry.app()),
+                                Map.entry("desc", entry.description())));
     }
 }

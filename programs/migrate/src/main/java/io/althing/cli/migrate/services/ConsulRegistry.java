@@ -232,19 +232,13 @@ final class ConsulRegistry implements BridgedRegistry {
         String status = description.health().name().toLowerCase(Locale.ROOT);
         Map<String, String> metadata = new TreeMap<>(description.metadata());
         metadata.put(BridgeScope.MARK, scope.mark());
-        var alive = Map.of(
-                "CheckID",
-                id + ALIVE,
-                "Name",
-                "The follower of the migration runs",
-                "Notes",
-                expiryNote(),
-                "Status",
-                "passing",
-                "TTL",
-                scope.keep().toSeconds() + "s",
-                "DeregisterCriticalServiceAfter",
-                "1m");
+        var alive = Map.ofEntries(
+                Map.entry("CheckID", id + ALIVE),
+                Map.entry("Name", "The follower of the migration runs"),
+                Map.entry("Notes", expiryNote()),
+                Map.entry("Status", "passing"),
+                Map.entry("TTL", scope.keep().toSeconds() + "s"),
+                Map.entry("DeregisterCriticalServiceAfter", "1m"));
         var health = Map.of("CheckID", id + HEALTH, "Name", "Health in Althing", "Status", status, "TTL", "87600h");
         Map<String, Object> service = Map.of(
                 "ID", id,

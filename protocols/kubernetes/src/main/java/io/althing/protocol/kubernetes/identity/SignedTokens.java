@@ -58,15 +58,11 @@ public final class SignedTokens {
 
     /// The kinds of object to which a token can be bound, by the name of their claim in the token.
     /// Deleting a bound object revokes the token.
-    static final Map<String, ApiResource> BOUND = Map.of(
-            "serviceaccount",
-            ApiResource.SERVICE_ACCOUNTS,
-            "pod",
-            ApiResource.PODS,
-            "secret",
-            ApiResource.SECRETS,
-            "node",
-            ApiResource.NODES);
+    static final Map<String, ApiResource> BOUND = Map.ofEntries(
+            Map.entry("serviceaccount", ApiResource.SERVICE_ACCOUNTS),
+            Map.entry("pod", ApiResource.PODS),
+            Map.entry("secret", ApiResource.SECRETS),
+            Map.entry("node", ApiResource.NODES));
 
     /// A newly issued token.
     ///

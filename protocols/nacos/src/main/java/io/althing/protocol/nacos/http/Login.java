@@ -59,14 +59,10 @@ record Login(ProtocolContext context) {
     }
 
     private NacosHttpResponse answer(String token, String name) {
-        return NacosHttpResponse.json(Map.of(
-                NacosAuthenticator.TOKEN,
-                token,
-                "tokenTtl",
-                context.options().tokenLife().toSeconds(),
-                "globalAdmin",
-                name.equals(User.ROOT),
-                "username",
-                name));
+        return NacosHttpResponse.json(Map.ofEntries(
+                Map.entry(NacosAuthenticator.TOKEN, token),
+                Map.entry("tokenTtl", context.options().tokenLife().toSeconds()),
+                Map.entry("globalAdmin", name.equals(User.ROOT)),
+                Map.entry("username", name)));
     }
 }

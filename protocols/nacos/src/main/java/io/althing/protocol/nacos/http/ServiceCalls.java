@@ -112,13 +112,10 @@ record ServiceCalls(Naming naming) {
             String clusterName = call.version() == 1 ? "name" : "clusterName";
             all.forEach(each -> clusters.put(
                     each.getClusterName(),
-                    Map.of(
-                            clusterName,
-                            each.getClusterName(),
-                            "metadata",
-                            Map.of(),
-                            "healthChecker",
-                            Map.of("type", "TCP"))));
+                    Map.ofEntries(
+                            Map.entry(clusterName, each.getClusterName()),
+                            Map.entry("metadata", Map.of()),
+                            Map.entry("healthChecker", Map.of("type", "TCP")))));
             Map<String, Object> fields = new TreeMap<>();
             fields.put(call.version() == 2 ? "namespace" : "namespaceId", service.namespace());
             fields.put("groupName", service.group());

@@ -85,13 +85,10 @@ record ClassicProducer(String group, Caller caller, ClassicConnection connection
                 new StoredMessage(new Position(0, 0), message.bornMillis(), message),
                 number,
                 connection.localAddress(),
-                Map.of(
-                        ClassicProperties.PRODUCER_GROUP,
-                        group,
-                        ClassicProperties.IS_TRANSACTIONAL,
-                        "true",
-                        "TRANSACTION_CHECK_TIMES",
-                        Integer.toString(prepared.checks() + 1)));
+                Map.ofEntries(
+                        Map.entry(ClassicProperties.PRODUCER_GROUP, group),
+                        Map.entry(ClassicProperties.IS_TRANSACTIONAL, "true"),
+                        Map.entry("TRANSACTION_CHECK_TIMES", Integer.toString(prepared.checks() + 1))));
         connection.tell(
                 RemotingRequest.CHECK_TRANSACTION,
                 Map.of(

@@ -136,15 +136,13 @@ record MqadminGroups(MessagingAccess access) {
                     long offset = Math.max(queue.firstOffset(), offsets.committed(group, topic.name(), queue.queue()));
                     table.put(
                             ClassicNames.queue(topic.name(), queue.queue()),
-                            Map.of(
-                                    "brokerOffset",
-                                    queue.nextOffset(),
-                                    "consumerOffset",
-                                    offset,
-                                    "pullOffset",
-                                    offset,
-                                    "lastTimestamp",
-                                    offsets.storedMillis(topic.name(), queue.queue(), offset - 1)));
+                            Map.ofEntries(
+                                    Map.entry("brokerOffset", queue.nextOffset()),
+                                    Map.entry("consumerOffset", offset),
+                                    Map.entry("pullOffset", offset),
+                                    Map.entry(
+                                            "lastTimestamp",
+                                            offsets.storedMillis(topic.name(), queue.queue(), offset - 1))));
                 }
             }
             return RemotingReply.ofJson(Map.of("offsetTable", table));

@@ -11,7 +11,6 @@ import io.althing.client.error.AlthingException;
 import io.althing.client.error.ClientClosedException;
 import io.althing.client.error.UnknownOutcomeException;
 import io.althing.client.rpc.Answer;
-import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -53,8 +52,8 @@ public final class ChangeBatches {
         }
         TransactionBatchRequest.Builder batch = TransactionBatchRequest.newBuilder();
         changes.forEach(each -> batch.addChanges(each.request()));
-        Answer<TransactionBatchResponse> answer = rpc.forOneAttempt()
-                .call(TransactionsGrpc.getBatchMethod(), batch.build(), RetryMode.WRITE, response -> response);
+        Answer<TransactionBatchResponse> answer =
+                rpc.forOneAttempt().write(TransactionsGrpc.getBatchMethod(), batch.build(), response -> response);
         answer.directly((response, failure) -> answered(changes, response, failure));
         return answer;
     }

@@ -8,7 +8,6 @@ import io.althing.api.v1.TransactionState;
 import io.althing.api.v1.TransactionsGrpc;
 import io.althing.client.error.UnavailableException;
 import io.althing.client.rpc.Answer;
-import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import java.time.Duration;
 import java.util.HashMap;
@@ -54,8 +53,8 @@ public final class EndWaits {
         AwaitTransactionsRequest.Builder request =
                 AwaitTransactionsRequest.newBuilder().setWaitMillis(BATCH_WAIT_MILLIS);
         waits.forEach(each -> request.addIds(each.id()));
-        Answer<AwaitTransactionsResponse> answer = rpc.forOneAttempt()
-                .call(TransactionsGrpc.getAwaitAnyMethod(), request.build(), RetryMode.READ, response -> response);
+        Answer<AwaitTransactionsResponse> answer =
+                rpc.forOneAttempt().read(TransactionsGrpc.getAwaitAnyMethod(), request.build(), response -> response);
         answer.directly((response, failure) ->
                 answered(waits, response == null ? AwaitTransactionsResponse.getDefaultInstance() : response));
         return answer;
@@ -90,7 +89,7 @@ public final class EndWaits {
                 .setWaitMillis((int) WAIT.toMillis())
                 .build();
         Answer<TransactionDescription> answer = rpc.waiting(WAIT.plus(rpc.timeout()))
-                .call(TransactionsGrpc.getGetMethod(), request, RetryMode.READ, response -> response);
+                .read(TransactionsGrpc.getGetMethod(), request, response -> response);
         answer.directly((found, failure) -> {
             if (found != null && isOver(found.getSummary().getState())) {
                 wait.over().complete(found);

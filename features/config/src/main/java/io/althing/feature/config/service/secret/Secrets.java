@@ -9,12 +9,12 @@ import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.error.RequestException;
 import io.althing.platform.secret.MasterKeys;
+import io.althing.platform.state.AesGcm;
 import io.althing.store.data.Bytes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
@@ -25,9 +25,7 @@ import java.util.random.RandomGenerator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.crypto.AEADBadTagException;
-import javax.crypto.Cipher;
 import javax.crypto.SecretKey;
-import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
@@ -56,10 +54,7 @@ public final class Secrets {
     private static final Pattern MISTYPED = Pattern.compile(
             "(?!" + Pattern.quote(CLEAR_START) + "|" + Pattern.quote(CLEAR_END) + ")\\{ ?/?(?i:althing[-_ ]?encrypt)");
 
-    private static final String ENCRYPTION = "AES/GCM/NoPadding";
     private static final int KEY_BYTES = 32;
-    private static final int NONCE_BYTES = 12;
-    private static final int TAG_BITS = 128;
     private static final int CACHE_MAX = 10_000;
 
     private final @Nullable MasterKeys masterKeys;
@@ -185,25 +180,9 @@ public final class Secrets {
     }
 
     private byte[] encrypt(NamespaceId namespace, SecretKey key, String text) {
-        byte[] nonce = new byte[NONCE_BYTES];
+        byte[] nonce = new byte[AesGcm.NONCE_BYTES];
         random.nextBytes(nonce);
-        try {
-            byte[] encrypted =
-                    cipher(Cipher.ENCRYPT_MODE, namespace, key, nonce).doFinal(text.getBytes(StandardCharsets.UTF_8));
-            byte[] result = Arrays.copyOf(nonce, NONCE_BYTES + encrypted.length);
-            System.arraycopy(encrypted, 0, result, NONCE_BYTES, encrypted.length);
-            return result;
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java runtime has AES", e);
-        }
-    }
-
-    private static Cipher cipher(int mode, NamespaceId namespace, SecretKey key, byte[] nonce)
-            throws GeneralSecurityException {
-        var cipher = Cipher.getInstance(ENCRYPTION);
-        cipher.init(mode, key, new GCMParameterSpec(TAG_BITS, nonce));
-        cipher.updateAAD(namespace.path().getBytes(StandardCharsets.UTF_8));
-        return cipher;
+        return AesGcm.seal(key, namespace.path(), nonce, text.getBytes(StandardCharsets.UTF_8));
     }
 
     /// Returns the text with all secrets of this namespace decrypted. Secrets of other namespaces
@@ -266,10 +245,7 @@ public final class Secrets {
     private static @Nullable String decrypt(NamespaceId namespace, SecretKey key, String encoded) {
         try {
             byte[] encrypted = Base64.getUrlDecoder().decode(encoded);
-            byte[] nonce = Arrays.copyOf(encrypted, NONCE_BYTES);
-            byte[] text = cipher(Cipher.DECRYPT_MODE, namespace, key, nonce)
-                    .doFinal(encrypted, NONCE_BYTES, encrypted.length - NONCE_BYTES);
-            return new String(text, StandardCharsets.UTF_8);
+            return new String(AesGcm.open(key, namespace.path(), encrypted), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException | AEADBadTagException _) {
             return null;
         } catch (GeneralSecurityException e) {

@@ -13,15 +13,11 @@ import java.util.stream.Stream;
 final class DataValidation {
     private static final int DATA_BYTES_MAX = 1 << 20;
     private static final String FROZEN = "field is immutable when `immutable` is set";
-    private static final Map<String, List<String>> REQUIRED_KEYS = Map.of(
-            "kubernetes.io/tls",
-            List.of("tls.crt", "tls.key"),
-            "kubernetes.io/dockercfg",
-            List.of(".dockercfg"),
-            "kubernetes.io/dockerconfigjson",
-            List.of(".dockerconfigjson"),
-            "kubernetes.io/ssh-auth",
-            List.of("ssh-privatekey"));
+    private static final Map<String, List<String>> REQUIRED_KEYS = Map.ofEntries(
+            Map.entry("kubernetes.io/tls", List.of("tls.crt", "tls.key")),
+            Map.entry("kubernetes.io/dockercfg", List.of(".dockercfg")),
+            Map.entry("kubernetes.io/dockerconfigjson", List.of(".dockerconfigjson")),
+            Map.entry("kubernetes.io/ssh-auth", List.of("ssh-privatekey")));
 
     private DataValidation() {}
 

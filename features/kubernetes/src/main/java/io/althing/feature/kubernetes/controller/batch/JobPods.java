@@ -55,9 +55,9 @@ final class JobPods {
 
     static ObjectNode untracked(ObjectNode pod) {
         ObjectNode copy = pod.deepCopy();
-        ObjectJson.removeIf(
-                Metadata.of(copy).withArrayProperty("finalizers"),
-                each -> each.asText().equals(TRACKING));
+        Metadata.of(copy)
+                .withArrayProperty("finalizers")
+                .removeIf(each -> each.asText().equals(TRACKING));
         return copy;
     }
 

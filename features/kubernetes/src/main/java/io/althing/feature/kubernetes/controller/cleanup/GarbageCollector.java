@@ -215,8 +215,7 @@ public final class GarbageCollector implements ObjectReconciler {
                 key,
                 object,
                 "ownerReferences",
-                ObjectJson.removeIf(
-                        references, each -> ownerUids.contains(each.path("uid").asText())));
+                references.removeIf(each -> ownerUids.contains(each.path("uid").asText())));
     }
 
     private CompletableFuture<?> finish(ObjectKey key, ObjectNode object, String finalizer) {
@@ -225,7 +224,7 @@ public final class GarbageCollector implements ObjectReconciler {
                 key,
                 object,
                 "finalizers",
-                ObjectJson.removeIf(finalizers, each -> each.asText().equals(finalizer)));
+                finalizers.removeIf(each -> each.asText().equals(finalizer)));
     }
 
     private CompletableFuture<?> patch(ObjectKey key, ObjectNode object, String field, ArrayNode value) {

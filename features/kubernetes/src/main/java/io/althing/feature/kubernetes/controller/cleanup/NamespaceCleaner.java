@@ -67,9 +67,9 @@ public final class NamespaceCleaner implements ObjectReconciler {
         }
         if (stored.find(_ -> true, key.name(), null, 1).isEmpty()) {
             ObjectNode finalized = namespace.deepCopy();
-            ObjectJson.removeIf(
-                    finalized.withArray("/spec/finalizers"),
-                    each -> each.asText().equals(FINALIZER));
+            finalized
+                    .withArray("/spec/finalizers")
+                    .removeIf(each -> each.asText().equals(FINALIZER));
             return context.api().update(NAMESPACES, finalized, context.options().of("finalize"));
         }
         var deletions = batches.next(key, category -> !category.isDeleting(), key.name()).stream()

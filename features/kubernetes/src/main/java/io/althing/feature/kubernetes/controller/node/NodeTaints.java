@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.controller.StatusConditions;
 import io.althing.feature.kubernetes.object.Metadata;
-import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.object.Timestamps;
 import io.althing.store.module.ClusterTime;
 import java.util.List;
@@ -66,7 +65,7 @@ final class NodeTaints {
         Predicate<JsonNode> isSame = taint -> taint.path("key").asText().equals(key)
                 && taint.path("effect").asText().equals(effect);
         if (!isWanted) {
-            ObjectJson.removeIf(taints, isSame);
+            taints.removeIf(isSame);
         } else if (IntStream.range(0, taints.size()).mapToObj(taints::path).noneMatch(isSame)) {
             taints.addObject().put("key", key).put("effect", effect);
         }

@@ -245,9 +245,9 @@ public final class VolumeBinding {
             return plan;
         }
         ObjectNode next = object.deepCopy();
-        ObjectJson.removeIf(
-                Metadata.of(next).withArrayProperty("finalizers"),
-                each -> each.asText().equals(finalizer));
+        Metadata.of(next)
+                .withArrayProperty("finalizers")
+                .removeIf(each -> each.asText().equals(finalizer));
         return plan.update(type, next);
     }
 

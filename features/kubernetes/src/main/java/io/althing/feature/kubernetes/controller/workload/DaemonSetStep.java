@@ -11,7 +11,6 @@ import io.althing.feature.kubernetes.controller.PodFacts;
 import io.althing.feature.kubernetes.controller.StatusConditions;
 import io.althing.feature.kubernetes.controller.WritePlan;
 import io.althing.feature.kubernetes.object.Metadata;
-import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.scheduler.NodeEligibility;
 import io.althing.store.module.ClusterTime;
 import java.util.ArrayList;
@@ -114,10 +113,9 @@ final class DaemonSetStep {
 
     private static void tolerate(ArrayNode tolerations, String name, String effect) {
         String key = "node.kubernetes.io/" + name;
-        ObjectJson.removeIf(
-                        tolerations,
-                        each -> each.path("key").asText().equals(key)
-                                && each.path("effect").asText().equals(effect))
+        tolerations
+                .removeIf(each -> each.path("key").asText().equals(key)
+                        && each.path("effect").asText().equals(effect))
                 .addObject()
                 .put("key", key)
                 .put("operator", "Exists")

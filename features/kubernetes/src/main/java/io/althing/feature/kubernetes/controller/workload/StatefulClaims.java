@@ -45,9 +45,9 @@ record StatefulClaims(ObjectLookup objects, ObjectNode set) {
     void addVolumes(ObjectNode pod) {
         for (JsonNode template : templates()) {
             String name = Metadata.name(template);
-            ObjectJson.removeIf(
-                            pod.withObjectProperty("spec").withArrayProperty("volumes"),
-                            each -> each.path("name").asText().equals(name))
+            pod.withObjectProperty("spec")
+                    .withArrayProperty("volumes")
+                    .removeIf(each -> each.path("name").asText().equals(name))
                     .addObject()
                     .put("name", name)
                     .putObject("persistentVolumeClaim")

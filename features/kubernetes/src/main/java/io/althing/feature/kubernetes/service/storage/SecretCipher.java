@@ -4,18 +4,15 @@ import io.althing.feature.kubernetes.object.ApiStatusException;
 import io.althing.feature.kubernetes.state.ObjectContent.Sealed;
 import io.althing.feature.kubernetes.state.StoredKey;
 import io.althing.platform.secret.MasterKeys;
+import io.althing.platform.state.AesGcm;
 import io.althing.store.data.Bytes;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
-import javax.crypto.Cipher;
 import javax.crypto.SecretKey;
-import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
@@ -25,8 +22,6 @@ import org.jspecify.annotations.Nullable;
 /// block.
 public final class SecretCipher {
     private static final int KEY_BYTES = 32;
-    private static final int NONCE_BYTES = 12;
-    private static final int TAG_BITS = 128;
     private static final int KNOWN_KEYS_MAX = 10_000;
 
     /// A data key is replaced after this many uses, far below the limit of 2^32 random nonces for
@@ -64,11 +59,9 @@ public final class SecretCipher {
     Sealed seal(StoredKey name, byte[] json) {
         try {
             OwnKey key = ownKey();
-            byte[] nonce = randomBytes(NONCE_BYTES);
-            byte[] text = Arrays.copyOf(nonce, NONCE_BYTES + json.length + TAG_BITS / Byte.SIZE);
-            cipher(Cipher.ENCRYPT_MODE, key.key, text, name).doFinal(json, 0, json.length, text, NONCE_BYTES);
+            byte[] text = AesGcm.seal(key.key, name.path(), randomBytes(AesGcm.NONCE_BYTES), json);
             return new Sealed(key.masterKey, key.wrapped, Bytes.wrap(text));
-        } catch (IOException | GeneralSecurityException e) {
+        } catch (IOException e) {
             throw failure(e);
         }
     }
@@ -84,8 +77,7 @@ public final class SecretCipher {
                 }
                 knownKeys.put(sealed.dataKey(), key);
             }
-            byte[] text = sealed.cipherText().array();
-            return cipher(Cipher.DECRYPT_MODE, key, text, name).doFinal(text, NONCE_BYTES, text.length - NONCE_BYTES);
+            return AesGcm.open(key, name.path(), sealed.cipherText().array());
         } catch (IOException | GeneralSecurityException e) {
             throw failure(e);
         }
@@ -117,16 +109,6 @@ public final class SecretCipher {
         byte[] bytes = new byte[count];
         random.nextBytes(bytes);
         return bytes;
-    }
-
-    /// Returns an initialized cipher.
-    ///
-    /// @param text an array whose first bytes are the nonce
-    private static Cipher cipher(int mode, SecretKey key, byte[] text, StoredKey name) throws GeneralSecurityException {
-        var cipher = Cipher.getInstance("AES/GCM/NoPadding");
-        cipher.init(mode, key, new GCMParameterSpec(TAG_BITS, text, 0, NONCE_BYTES));
-        cipher.updateAAD(name.path().getBytes(StandardCharsets.UTF_8));
-        return cipher;
     }
 
     private static ApiStatusException failure(Exception cause) {

@@ -149,16 +149,12 @@ public final class TasksService extends TasksGrpc.TasksImplBase {
 
     @Override
     public void createActor(CreateActorRequest request, StreamObserver<TaskChange> call) {
+        var definition = request.getDefinition();
         change(
                 call,
                 () -> new TaskOperation.CreateActor(
-                        newId(
-                                "actor",
-                                request.getDefinition().getId(),
-                                request.getDefinition().getPool()),
-                        TaskMessages.spec(
-                                request.getDefinition(),
-                                pool(request.getDefinition().getPool())),
+                        newId("actor", definition.getId(), definition.getPool()),
+                        TaskMessages.spec(definition, pool(definition.getPool())),
                         ByteStrings.toBytes(request.getCreation())));
     }
 
@@ -184,16 +180,12 @@ public final class TasksService extends TasksGrpc.TasksImplBase {
 
     @Override
     public void createGroup(CreatePlacementGroupRequest request, StreamObserver<TaskChange> call) {
+        var definition = request.getDefinition();
         change(
                 call,
                 () -> new TaskOperation.CreateGroup(
-                        newId(
-                                "placement group",
-                                request.getDefinition().getId(),
-                                request.getDefinition().getPool()),
-                        TaskMessages.spec(
-                                request.getDefinition(),
-                                pool(request.getDefinition().getPool()))));
+                        newId("placement group", definition.getId(), definition.getPool()),
+                        TaskMessages.spec(definition, pool(definition.getPool()))));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.althing.feature.transactions.service.nativeapi;
 
+import io.althing.api.mapping.Mapping;
 import io.althing.api.v1.BeginTransactionRequest;
 import io.althing.api.v1.ParticipantAnswer;
 import io.althing.api.v1.ParticipantCall;
@@ -28,6 +29,10 @@ import org.jspecify.annotations.Nullable;
 /// Converts between the protobuf messages of the API and the types of the transaction log. An
 /// invalid message causes an [IllegalArgumentException].
 final class TransactionMessages {
+    private static final Mapping<TransactionKind, io.althing.api.v1.TransactionKind> KIND =
+            Mapping.of(TransactionKind.class, io.althing.api.v1.TransactionKind.class);
+    private static final Mapping<TransactionState, io.althing.api.v1.TransactionState> STATE =
+            Mapping.of(TransactionState.class, io.althing.api.v1.TransactionState.class);
     private static final int CALL_TIMEOUT_MILLIS = 10_000;
     private static final long TIMEOUT_MILLIS = 60_000;
     private static final Set<String> SCHEMES = Set.of("http", "https", "grpc", "grpcs", "worker", "topic");
@@ -161,27 +166,6 @@ final class TransactionMessages {
         };
     }
 
-    private static io.althing.api.v1.TransactionState message(TransactionState state) {
-        return switch (state) {
-            case ACTIVE -> io.althing.api.v1.TransactionState.ACTIVE;
-            case COMMITTING -> io.althing.api.v1.TransactionState.COMMITTING;
-            case ROLLING_BACK -> io.althing.api.v1.TransactionState.ROLLING_BACK;
-            case COMMITTED -> io.althing.api.v1.TransactionState.COMMITTED;
-            case ROLLED_BACK -> io.althing.api.v1.TransactionState.ROLLED_BACK;
-        };
-    }
-
-    private static io.althing.api.v1.TransactionKind message(TransactionKind kind) {
-        return switch (kind) {
-            case SAGA -> io.althing.api.v1.TransactionKind.SAGA;
-            case TCC -> io.althing.api.v1.TransactionKind.TCC;
-            case XA -> io.althing.api.v1.TransactionKind.XA;
-            case MESSAGE -> io.althing.api.v1.TransactionKind.MESSAGE;
-            case AT -> io.althing.api.v1.TransactionKind.AT;
-            case SEATA_SAGA -> io.althing.api.v1.TransactionKind.SEATA_SAGA;
-        };
-    }
-
     static io.althing.api.v1.BranchState message(BranchState state) {
         return switch (state) {
             case PENDING -> io.althing.api.v1.BranchState.BRANCH_PENDING;
@@ -214,8 +198,8 @@ final class TransactionMessages {
         var retry = transaction.retry();
         var summary = TransactionSummary.newBuilder()
                 .setId(transaction.id())
-                .setKind(message(transaction.kind()))
-                .setState(message(transaction.state()))
+                .setKind(KIND.apply(transaction.kind()))
+                .setState(STATE.apply(transaction.state()))
                 .setApplication(transaction.application())
                 .setUser(transaction.user())
                 .setBeganMillis(transaction.beganMillis())
@@ -244,7 +228,7 @@ final class TransactionMessages {
                 .setTransaction(due.transaction())
                 .setBeganMillis(due.beganMillis())
                 .setBranch(due.branch())
-                .setKind(message(due.kind()))
+                .setKind(KIND.apply(due.kind()))
                 .setDirection(
                         switch (due.direction()) {
                             case FORWARD -> io.althing.api.v1.CallDirection.FORWARD;
