@@ -286,9 +286,11 @@ public final class Stack implements AutoCloseable {
         }
     }
 
-    /// Stops a running plan or apply. Steps that have started finish, and no new steps start.
+    /// Stops a running plan or apply. No new steps start, and the providers are asked to end
+    /// the running steps early. The outcomes of those steps are still recorded.
     public void stop() {
         context.stopped().set(true);
+        context.providers().stop();
     }
 
     /// Stops the processes of the providers.

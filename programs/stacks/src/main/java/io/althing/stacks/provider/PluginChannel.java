@@ -88,6 +88,15 @@ final class PluginChannel implements AutoCloseable {
         }
     }
 
+    void stop() {
+        String error = call(
+                        ProviderGrpc.getStopProviderMethod(), StopProvider.Request.getDefaultInstance(), PROBE_LIMIT)
+                .getError();
+        if (!error.isEmpty()) {
+            throw new ProviderException("the provider " + name + " cannot stop");
+        }
+    }
+
     /// Returns whether the process responds to a probe, which distinguishes a slow call from a
     /// frozen process. An error response also counts as a response.
     private boolean answers(Duration limit) {

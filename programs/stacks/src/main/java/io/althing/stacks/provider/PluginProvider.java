@@ -233,6 +233,15 @@ public final class PluginProvider implements Provider {
     }
 
     @Override
+    public void stop() {
+        try {
+            channel.stop();
+        } catch (ProviderException e) {
+            warnings.accept(e.getMessage() + "; its running steps may continue");
+        }
+    }
+
+    @Override
     public void close() {
         channel.close();
     }

@@ -66,6 +66,9 @@ public interface Provider extends AutoCloseable {
     /// Reads a data source.
     Value readDataSource(String type, Value configuration);
 
+    /// Asks the provider to end its running calls early. They still return what they have done.
+    default void stop() {}
+
     /// Releases the provider, and ends its process if it has one.
     @Override
     default void close() {}

@@ -13,13 +13,13 @@ import io.althing.stacks.provider.ProviderSchema;
 import io.althing.stacks.scope.Evaluation;
 import io.althing.stacks.state.ProviderAddress;
 import io.althing.stacks.state.ResourceAddress;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 
 /// Starts and caches the providers of a stack. A provider is started when it is first needed. Each
@@ -45,8 +45,7 @@ public final class ProviderPool implements AutoCloseable {
     @GuardedBy("this")
     private final Set<String> used = new HashSet<>();
 
-    @GuardedBy("this")
-    private final List<Provider> started = new ArrayList<>();
+    private final List<Provider> started = new CopyOnWriteArrayList<>();
 
     /// Creates an empty pool.
     ///
@@ -129,6 +128,12 @@ public final class ProviderPool implements AutoCloseable {
             throw new ProviderException(requireNonNull(refused.get(key)));
         }
         return provider;
+    }
+
+    /// Asks all providers to stop, and does not wait, so that a frozen provider delays nobody.
+    /// It takes no lock, because a call that hangs may hold the lock.
+    public void stop() {
+        started.forEach(each -> Thread.startVirtualThread(each::stop));
     }
 
     @Override

@@ -13,7 +13,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// A provider of `fake_box`, whose `name` forces a replacement. Boxes fail by their `note`.
@@ -37,6 +39,8 @@ final class FakeCloud implements Provider {
 
     final Map<String, Value> boxes = new ConcurrentHashMap<>();
     final List<String> calls = Collections.synchronizedList(new ArrayList<>());
+    final CompletableFuture<Boolean> hanging = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
     private final AtomicInteger ids = new AtomicInteger();
 
     @Override
@@ -85,6 +89,11 @@ final class FakeCloud implements Provider {
         box = prior.isNull() ? box.with("id", Value.of("box" + ids.incrementAndGet())) : box;
         calls.add((prior.isNull() ? "create " : "update ") + box.get("name").asString());
         boxes.put(box.get("id").asString(), box);
+        if (note.equals("hang")) {
+            hanging.complete(true);
+            stopped.orTimeout(1, TimeUnit.MINUTES).join();
+            return new Applied(new Stored(box), List.of("cancelled"), false);
+        }
         if (note.equals("crash")) {
             throw new ProviderException("the provider has crashed");
         }
@@ -102,5 +111,10 @@ final class FakeCloud implements Provider {
                 .filter(box -> box.get("name").equals(configuration.get("name")))
                 .findFirst()
                 .orElseThrow(() -> new ProviderException("there is no such box"));
+    }
+
+    @Override
+    public void stop() {
+        stopped.complete(true);
     }
 }

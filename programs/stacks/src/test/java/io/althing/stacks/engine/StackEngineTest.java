@@ -81,6 +81,19 @@ class StackEngineTest {
     }
 
     @Test
+    void anInterruptedApplyStopsItsProviderAndKeepsWhatWasCreated() {
+        String text = box("a", "\"hang\"");
+        Stack stack = open(text);
+        var _ = cloud.hanging.thenRun(stack::stop);
+
+        ApplyResult result = stack.apply(stack.plan(PlanOptions.normal()), ApplyListener.NONE);
+
+        assertThat(result.problems()).anyMatch(each -> each.contains("cancelled"));
+        apply("");
+        assertThat(cloud.calls).containsExactly("delete a");
+    }
+
+    @Test
     void requiredVersionIsCheckedAgainstTheLanguageVersion() {
         String settings = "terraform { required_version = \"%s\" }\n";
         for (String met : List.of(">= 1.0", "~> 1.5", ">= 0.13, < 2.0.0", "1.5.7")) {

@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -87,6 +88,22 @@ class PluginProviderTest {
                     .hasMessageNotContaining("hunter2");
         }
         assertThat(ProcessHandle.of(pid)).isEmpty();
+    }
+
+    @Test
+    void aProviderAcceptsTheRequestToStopAndADeadOneIsAWarning() {
+        List<String> warnings = new ArrayList<>();
+        try (var random =
+                PluginProvider.start(program("random"), folder, PluginProvider.Timeouts.DEFAULT, warnings::add)) {
+            random.stop();
+            assertThat(warnings).isEmpty();
+
+            ProcessHandle process = ProcessHandle.of(random.pid()).orElseThrow();
+            process.destroyForcibly();
+            process.onExit().join();
+            random.stop();
+            assertThat(warnings).singleElement().asString().contains("during StopProvider");
+        }
     }
 
     @Test
