@@ -259,8 +259,7 @@ final class Elections {
                     count();
                 }
             }
-            case RoleState.Follower follower -> {}
-            case LeaderState leaderState -> {}
+            case RoleState.Follower _, LeaderState _ -> {}
         }
     }
 
@@ -280,8 +279,7 @@ final class Elections {
                     raftState.becomeFollower(null, "a majority refused the vote");
                 }
             }
-            case RoleState.Follower follower -> {}
-            case LeaderState leaderState -> {}
+            case RoleState.Follower _, LeaderState _ -> {}
         }
     }
 

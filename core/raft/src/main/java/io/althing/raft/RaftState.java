@@ -88,8 +88,7 @@ final class RaftState {
     MemberId leader() {
         return switch (roleState) {
             case RoleState.Follower(var leader) -> leader;
-            case RoleState.PreCandidate candidate -> null;
-            case RoleState.Candidate candidate -> null;
+            case RoleState.PreCandidate _, RoleState.Candidate _ -> null;
             case LeaderState leaderState -> self;
         };
     }

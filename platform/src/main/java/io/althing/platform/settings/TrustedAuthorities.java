@@ -8,7 +8,9 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.util.Collection;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
 
 /// Sets up TLS for a client that trusts only the certificate authorities of its settings.
 public final class TrustedAuthorities {
@@ -20,15 +22,20 @@ public final class TrustedAuthorities {
 
     public static SSLContext context(Collection<? extends Certificate> authorities)
             throws GeneralSecurityException, IOException {
+        var context = SSLContext.getInstance("TLS");
+        context.init(null, new TrustManager[] {manager(authorities)}, null);
+        return context;
+    }
+
+    public static X509ExtendedTrustManager manager(Collection<? extends Certificate> authorities)
+            throws GeneralSecurityException, IOException {
         var store = KeyStore.getInstance(KeyStore.getDefaultType());
         store.load(null, null);
         for (Certificate each : authorities) {
             store.setCertificateEntry("authority-" + store.size(), each);
         }
-        var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        var trust = TrustManagerFactory.getInstance("PKIX");
         trust.init(store);
-        var context = SSLContext.getInstance("TLS");
-        context.init(null, trust.getTrustManagers(), null);
-        return context;
+        return (X509ExtendedTrustManager) trust.getTrustManagers()[0];
     }
 }

@@ -10,7 +10,6 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -168,12 +167,6 @@ record AgentOptions(
     /// @throws IllegalArgumentException if a key is invalid
     /// @throws IOException if the file cannot be read
     GossipKeys keys() throws IOException {
-        List<String> lines = new ArrayList<>();
-        if (keyFile == null) {
-            lines.add(LOOPBACK_KEY);
-        } else {
-            lines.addAll(Files.readAllLines(keyFile));
-        }
-        return GossipKeys.parse(lines);
+        return GossipKeys.parse(keyFile == null ? List.of(LOOPBACK_KEY) : Files.readAllLines(keyFile));
     }
 }

@@ -5,8 +5,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /// Holds the latest response to one query. A thread keeps the response current with blocking
@@ -35,21 +33,17 @@ final class CachedQuery {
     private final String uri;
     private final String token;
 
-    /// Guards the fields below.
-    private final ReentrantLock lock = new ReentrantLock();
-
-    private final Condition changed = lock.newCondition();
-
-    @GuardedBy("lock")
+    // This object's monitor guards the fields below.
+    @GuardedBy("this")
     private @Nullable CachedResponse cached;
 
-    @GuardedBy("lock")
+    @GuardedBy("this")
     private boolean isConnected;
 
-    @GuardedBy("lock")
+    @GuardedBy("this")
     private boolean hasTried;
 
-    @GuardedBy("lock")
+    @GuardedBy("this")
     private long usedMillis;
 
     /// @param uri the path and query, without the parameters of blocking queries
@@ -70,22 +64,19 @@ final class CachedQuery {
     @Nullable
     CachedResponse await(long index, Duration time) throws InterruptedException {
         long nanos = time.toNanos();
-        lock.lock();
-        try {
+        synchronized (this) {
             usedMillis = clock.millis();
             while (!isAnswered(index) && nanos > 0) {
-                nanos = changed.awaitNanos(nanos);
+                nanos = awaitNanos(nanos);
             }
             CachedResponse last = cached;
             return last != null && isConnected && last.ageMillis(clock.millis()) < CURRENT_MILLIS
                     ? last.current()
                     : last;
-        } finally {
-            lock.unlock();
         }
     }
 
-    @GuardedBy("lock")
+    @GuardedBy("this")
     private boolean isAnswered(long index) {
         return cached == null ? hasTried : index == 0 || cached.response().index() != index;
     }
@@ -122,34 +113,26 @@ final class CachedQuery {
 
     /// Records that at the given time a member had no response newer than this index.
     private void confirm(long index, long millis) {
-        lock.lock();
-        try {
+        synchronized (this) {
             CachedResponse last = cached;
             if (index == 0 || last == null || last.response().index() != index || millis <= last.confirmedMillis()) {
                 return;
             }
             cached = new CachedResponse(last.response(), millis);
-        } finally {
-            lock.unlock();
         }
         files.confirm(uri, token, millis);
     }
 
     /// Handles a failed refresh, and pauses before the retry. Clients keep getting the last
     /// response. If there is none in memory, it is loaded from disk.
-    private void onRefreshFailed() {
-        lock.lock();
-        try {
-            if (cached == null) {
-                cached = files.read(uri, token);
-            }
-            isConnected = false;
-            hasTried = true;
-            changed.signalAll();
-            pause(RETRY_MILLIS);
-        } finally {
-            lock.unlock();
+    private synchronized void onRefreshFailed() {
+        if (cached == null) {
+            cached = files.read(uri, token);
         }
+        isConnected = false;
+        hasTried = true;
+        notifyAll();
+        pause(RETRY_MILLIS);
     }
 
     /// Sleeps with the lock released, so that clients can read in the meantime.
@@ -157,7 +140,7 @@ final class CachedQuery {
         try {
             long nanos = TimeUnit.MILLISECONDS.toNanos(millis);
             while (nanos > 0) {
-                nanos = changed.awaitNanos(nanos);
+                nanos = awaitNanos(nanos);
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -167,22 +150,23 @@ final class CachedQuery {
     /// Stores a new response and wakes the waiting clients. Returns whether to keep refreshing.
     private boolean onResponse(ServerResponse response) {
         CachedResponse received = new CachedResponse(response, clock.millis());
-        lock.lock();
-        try {
+        synchronized (this) {
             cached = received;
             isConnected = true;
             hasTried = true;
-            changed.signalAll();
-        } finally {
-            lock.unlock();
+            notifyAll();
         }
         files.write(uri, token, received);
-        lock.lock();
-        try {
+        synchronized (this) {
             pause(REFRESH_MILLIS);
             return response.index() > 0 && clock.millis() - usedMillis < UNUSED_MILLIS;
-        } finally {
-            lock.unlock();
         }
+    }
+
+    /// Waits for a change, and returns the time that is left.
+    private long awaitNanos(long nanos) throws InterruptedException {
+        long endNanos = System.nanoTime() + nanos;
+        TimeUnit.NANOSECONDS.timedWait(this, nanos);
+        return endNanos - System.nanoTime();
     }
 }

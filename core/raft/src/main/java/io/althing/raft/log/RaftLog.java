@@ -66,10 +66,6 @@ public final class RaftLog {
         require(this.window.endIndex() == lastIndex + 1, "the window must reach the end of the log");
     }
 
-    public SnapshotMetadata start() {
-        return start;
-    }
-
     public long startIndex() {
         return start.position().index();
     }
@@ -84,10 +80,6 @@ public final class RaftLog {
 
     public long commitIndex() {
         return commitIndex;
-    }
-
-    public long appliedIndex() {
-        return appliedIndex;
     }
 
     /// Returns the index up to which the log is durable on this member's own disk.

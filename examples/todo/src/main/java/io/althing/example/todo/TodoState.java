@@ -57,9 +57,11 @@ final class TodoState extends TypedStateMachine<TodoState.Operation> {
                 ITEMS.delete(keys, id);
             }
             case MarkOverdue() ->
-                Timer.runDue(DEADLINES, keys, 100, due -> {
-                    ITEMS.put(keys, due.id, new Item(existing(keys, due.id).text, due.dueMillis, true));
-                });
+                Timer.runDue(
+                        DEADLINES,
+                        keys,
+                        100,
+                        due -> ITEMS.put(keys, due.id, new Item(existing(keys, due.id).text, due.dueMillis, true)));
         }
         return new Done(keys.revision());
     }

@@ -48,11 +48,7 @@ public final class AgentFlags {
     ///
     /// @param parser receives the empty string if the flag is absent
     public <T> T parsed(String name, Function<String, T> parser) {
-        try {
-            return parser.apply(value(name, ""));
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("--" + name + " " + e.getMessage(), e);
-        }
+        return parse(name, value(name, ""), parser);
     }
 
     public boolean isSet(String name) {
@@ -61,22 +57,24 @@ public final class AgentFlags {
 
     public @Nullable Path file(String name) {
         String value = flags.remove(name);
-        return value == null ? null : toPath(name, value);
+        return value == null ? null : parse(name, value, PathSetting::parse);
     }
 
     /// Returns the path that a flag names, or the path `otherwise` if the flag is absent.
     public Path path(String name, String otherwise) {
-        return toPath(name, value(name, otherwise));
+        return parse(name, value(name, otherwise), PathSetting::parse);
     }
 
     /// Returns the comma-separated paths of a flag; an empty list if the flag is absent.
     public List<Path> paths(String name) {
-        return words(name).stream().map(each -> toPath(name, each)).toList();
+        return words(name).stream()
+                .map(each -> parse(name, each, PathSetting::parse))
+                .toList();
     }
 
-    private static Path toPath(String name, String value) {
+    private static <T> T parse(String name, String value, Function<String, T> parser) {
         try {
-            return PathSetting.parse(value);
+            return parser.apply(value);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("--" + name + " " + e.getMessage(), e);
         }

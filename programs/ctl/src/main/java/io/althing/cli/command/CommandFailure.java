@@ -55,6 +55,13 @@ public final class CommandFailure extends RuntimeException {
         return new CommandFailure(message, INCOMPLETE);
     }
 
+    /// Rejects a command line on which the argument `name` is too small.
+    public static void requireAtLeast(long min, String name, long value) {
+        if (value < min) {
+            throw misused(name + " must be at least " + min + ", not " + value);
+        }
+    }
+
     public int exitCode() {
         return exitCode;
     }

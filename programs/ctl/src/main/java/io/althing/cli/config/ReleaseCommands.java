@@ -41,9 +41,7 @@ final class ReleaseCommands {
 
         @Override
         protected void execute(Althing althing) {
-            if (limit.get() < 1) {
-                throw CommandFailure.misused("--limit must be at least 1, not " + limit);
-            }
+            CommandFailure.requireAtLeast(1, "--limit", limit.get());
             // A page can have fewer releases than requested if the files are large.
             var pages = Stream.iterate(
                     page(althing, 0),

@@ -97,9 +97,7 @@ public final class IdCommands {
 
         @Override
         protected void execute(Althing althing) {
-            if (size.get() < 1) {
-                throw CommandFailure.misused("SIZE must be at least 1, not " + size);
-            }
+            CommandFailure.requireAtLeast(1, "SIZE", size.get());
             long last = althing.numbers().number(name.get()).add(size.get()).await();
             long first = last - size.get() + 1;
             commonOptions.print(

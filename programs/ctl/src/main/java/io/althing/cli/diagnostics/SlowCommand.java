@@ -25,9 +25,7 @@ public final class SlowCommand extends CtlCommand {
 
     @Override
     public Integer call() {
-        if (limit.get() < 1) {
-            throw CommandFailure.misused("--limit must be at least 1, not " + limit);
-        }
+        CommandFailure.requireAtLeast(1, "--limit", limit.get());
         List<ActivityReport> members = ActivityReport.all(commonOptions);
         List<Row> rows = new ArrayList<>();
         for (ActivityReport each : members) {

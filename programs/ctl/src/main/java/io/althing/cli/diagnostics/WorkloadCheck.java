@@ -147,7 +147,7 @@ final class WorkloadCheck {
     }
 
     /// Adds a finding for each of the highest values that exceed the threshold.
-private void report(Map<String, Double> values, double threshold, BiFunction<String, Double, Finding> finding) {
+    private void report(Map<String, Double> values, double threshold, BiFunction<String, Double, Finding> finding) {
         values.entrySet().stream()
                 .filter(each -> each.getValue() > threshold)
                 .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))

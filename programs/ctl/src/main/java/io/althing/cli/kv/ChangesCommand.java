@@ -29,9 +29,7 @@ public final class ChangesCommand extends ClusterCommand {
 
     @Override
     protected void execute(Althing althing) {
-        if (limit.get() < 1) {
-            throw CommandFailure.misused("--limit must be at least 1, not " + limit);
-        }
+        CommandFailure.requireAtLeast(1, "--limit", limit.get());
         var request = ListChangesRequest.newBuilder()
                 .setPeriodMillis(periodMillis())
                 .setTeam(team.get())

@@ -47,9 +47,7 @@ public final class LeaseCommands {
 
         @Override
         public Integer call() {
-            if (seconds.get() < 1) {
-                throw CommandFailure.misused("SECONDS must be at least 1, not " + seconds);
-            }
+            CommandFailure.requireAtLeast(1, "SECONDS", seconds.get());
             try (Althing althing = commonOptions.connect()) {
                 Lease lease = althing.leases()
                         .grant(Duration.ofSeconds(seconds.get()))

@@ -24,9 +24,7 @@ public final class LogCommand extends CtlCommand {
 
     @Override
     public Integer call() {
-        if (limit.get() < 1) {
-            throw CommandFailure.misused("--limit must be at least 1, not " + limit);
-        }
+        CommandFailure.requireAtLeast(1, "--limit", limit.get());
         Bytes name = commonOptions.key(key.get());
         long shown = 0;
         try (Althing althing = commonOptions.connect()) {

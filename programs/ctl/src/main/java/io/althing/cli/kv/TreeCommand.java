@@ -21,9 +21,7 @@ public final class TreeCommand extends CtlCommand {
 
     @Override
     public Integer call() {
-        if (depth.get() < 1) {
-            throw CommandFailure.misused("--depth must be at least 1, not " + depth);
-        }
+        CommandFailure.requireAtLeast(1, "--depth", depth.get());
         Bytes from = commonOptions.bytes(prefix.get());
         try (Althing althing = commonOptions.connect()) {
             Result.Found total = LsCommand.total(commonOptions, althing, from, revision.get());

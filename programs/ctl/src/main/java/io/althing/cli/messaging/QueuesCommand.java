@@ -13,9 +13,7 @@ final class QueuesCommand extends ClusterCommand {
 
     @Override
     protected void execute(Althing althing) {
-        if (queues.get() < 1) {
-            throw CommandFailure.misused("COUNT must be at least 1, not " + queues);
-        }
+        CommandFailure.requireAtLeast(1, "COUNT", queues.get());
         var admin = althing.messagingAdmin();
         long revision = admin.save(admin.topic(name.get()).await().settings().queues(queues.get()))
                 .await();

@@ -81,9 +81,7 @@ final class InstanceCommands {
 
         @Override
         void execute(Althing althing, ServiceInstance instance) {
-            if (waitSeconds.get() < 0) {
-                throw CommandFailure.misused("--wait must be at least 0, not " + waitSeconds);
-            }
+            CommandFailure.requireAtLeast(0, "--wait", waitSeconds.get());
             Drained drained = althing.serviceAdmin()
                     .drain(instance, Duration.ofSeconds(waitSeconds.get()))
                     .await();

@@ -25,9 +25,7 @@ final class ListTransactionsCommand extends ClusterCommand {
 
     @Override
     protected void execute(Althing althing) {
-        if (limit.get() < 1) {
-            throw CommandFailure.misused("--limit must be at least 1, not " + limit);
-        }
+        CommandFailure.requireAtLeast(1, "--limit", limit.get());
         State wanted = state();
         var admin = althing.transactionAdmin();
         var all = Pages.stream(page -> admin.list(wanted, isStuck.get(), page, PAGE), Page::transactions, Page::next)

@@ -82,8 +82,7 @@ class ClusterDiagnosisTest {
         try (Stream<Path> files = Files.list(Path.of("src/main/java/io/althing/cli/diagnostics"))) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 String source = Files.readString(file);
-                if (!source.matches("(?s).*Finding\\.about\\(.*")
-                        || file.endsWith("DoctorCommand.java")) {
+                if (!source.matches("(?s).*Finding\\.about\\(.*") || file.endsWith("DoctorCommand.java")) {
                     continue;
                 }
                 int depthInOk = 0;

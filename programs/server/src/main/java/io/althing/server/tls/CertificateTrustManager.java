@@ -1,10 +1,10 @@
 package io.althing.server.tls;
 
+import io.althing.platform.settings.TrustedAuthorities;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertPathValidatorException.BasicReason;
@@ -14,8 +14,6 @@ import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /// Verifies the certificate of the other side. It applies Java's standard checks first, and then
@@ -41,19 +39,7 @@ final class CertificateTrustManager extends X509ExtendedTrustManager {
 
     private static X509ExtendedTrustManager standard(List<X509Certificate> authorities) throws IOException {
         try {
-            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-            store.load(null, null);
-            for (int i = 0; i < authorities.size(); i++) {
-                store.setCertificateEntry(Integer.toString(i), authorities.get(i));
-            }
-            TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-            factory.init(store);
-            for (TrustManager each : factory.getTrustManagers()) {
-                if (each instanceof X509ExtendedTrustManager found) {
-                    return found;
-                }
-            }
-            throw new IllegalStateException("every Java has a trust manager for certificates");
+            return TrustedAuthorities.manager(authorities);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("certificates in memory cannot be used", e);
         }

@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /// Reports to the cluster which releases this application uses, one report at a time. The reports
@@ -39,23 +38,21 @@ final class ConfigReports {
     private final Rpc rpc;
     private final Leases leases;
 
-    /// Guards the fields below. No code waits while it holds this lock.
-    private final ReentrantLock lock = new ReentrantLock();
-
+    // This object's monitor guards the fields below. No code waits while it holds the monitor.
     /// The last report about each namespace.
-    @GuardedBy("lock")
+    @GuardedBy("this")
     private final Map<ConfigName, ReportConfigRequest> reports = new LinkedHashMap<>();
 
-    @GuardedBy("lock")
+    @GuardedBy("this")
     private final Set<ConfigName> due = new LinkedHashSet<>();
 
-    @GuardedBy("lock")
+    @GuardedBy("this")
     private @Nullable Lease lease;
 
-    @GuardedBy("lock")
+    @GuardedBy("this")
     private boolean isBusy;
 
-    @GuardedBy("lock")
+    @GuardedBy("this")
     private boolean isClosed;
 
     ConfigReports(Rpc rpc, Leases leases) {
@@ -66,12 +63,9 @@ final class ConfigReports {
     /// Queues a report. A failure is sent immediately, because it can halt a canary (a trial
     /// release for some clients). A success is sent within two seconds.
     void report(ConfigName name, ReportConfigRequest report) {
-        lock.lock();
-        try {
+        synchronized (this) {
             reports.put(name, report);
             due.add(name);
-        } finally {
-            lock.unlock();
         }
         if (report.getReleasesList().stream().allMatch(each -> each.getStatus() == ConfigStatus.APPLIED)) {
             rpc.after(ThreadLocalRandom.current().nextLong(FIRST_NANOS, SPREAD_NANOS), this::sendNext);
@@ -84,8 +78,7 @@ final class ConfigReports {
         Lease held;
         ConfigName name;
         ReportConfigRequest report;
-        lock.lock();
-        try {
+        synchronized (this) {
             if (isBusy || isClosed || due.isEmpty() || rpc.isClosed()) {
                 return;
             }
@@ -96,8 +89,6 @@ final class ConfigReports {
             if (held != null) {
                 due.remove(name);
             }
-        } finally {
-            lock.unlock();
         }
         if (held == null) {
             leases.grant(TTL).directly(this::granted);
@@ -117,14 +108,11 @@ final class ConfigReports {
             return;
         }
         boolean isUsed;
-        lock.lock();
-        try {
+        synchronized (this) {
             isUsed = !isClosed;
             if (isUsed) {
                 lease = granted;
             }
-        } finally {
-            lock.unlock();
         }
         if (isUsed) {
             granted.keepAlive(why -> lost(granted));
@@ -135,14 +123,11 @@ final class ConfigReports {
     }
 
     private void lost(Lease ended) {
-        lock.lock();
-        try {
+        synchronized (this) {
             if (ended.equals(lease)) {
                 lease = null;
                 due.addAll(reports.keySet());
             }
-        } finally {
-            lock.unlock();
         }
         sendNext();
     }
@@ -157,22 +142,16 @@ final class ConfigReports {
             LOG.log(System.Logger.Level.WARNING, "the cluster refuses reports about " + name, failure);
         } else {
             // Send the report again. If the lease has expired, a new lease will be granted.
-            lock.lock();
-            try {
+            synchronized (this) {
                 due.add(name);
-            } finally {
-                lock.unlock();
             }
         }
         rpc.after(PAUSE_NANOS, this::proceed);
     }
 
     private void proceed() {
-        lock.lock();
-        try {
+        synchronized (this) {
             isBusy = false;
-        } finally {
-            lock.unlock();
         }
         sendNext();
     }
@@ -180,13 +159,10 @@ final class ConfigReports {
     /// Deletes the reports, and waits a short time for the response.
     void close() {
         Lease held;
-        lock.lock();
-        try {
+        synchronized (this) {
             isClosed = true;
             held = lease;
             lease = null;
-        } finally {
-            lock.unlock();
         }
         if (held != null) {
             held.close();

@@ -9,7 +9,6 @@ import io.althing.client.error.SessionLostException;
 import io.althing.client.rpc.Rpc;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.locks.ReentrantLock;
 
 /// Finds out which grants of a session were released by force.
 ///
@@ -28,13 +27,11 @@ final class ForcedReleaseCheck {
 
     private volatile long lastTaken;
 
-    /// Guards all fields below. No code waits while it holds this lock.
-    private final ReentrantLock lock = new ReentrantLock();
-
-    @GuardedBy("lock")
+    // This object's monitor guards all fields below. No code waits while it holds the monitor.
+    @GuardedBy("this")
     private boolean isDue;
 
-    @GuardedBy("lock")
+    @GuardedBy("this")
     private boolean isUnderWay;
 
     ForcedReleaseCheck(Rpc rpc, Session session) {
@@ -46,12 +43,9 @@ final class ForcedReleaseCheck {
     ///
     /// @param revision the revision of the last forced release in this session
     void onHeartbeat(long revision) {
-        lock.lock();
-        try {
+        synchronized (this) {
             isDue |= revision != lastTaken;
             lastTaken = revision;
-        } finally {
-            lock.unlock();
         }
         begin();
     }
@@ -60,37 +54,28 @@ final class ForcedReleaseCheck {
     /// release can arrive before the response that reports the grant.
     void onGrant(Grant grant) {
         if (grant.isOlderThan(lastTaken)) {
-            lock.lock();
-            try {
+            synchronized (this) {
                 isDue = true;
-            } finally {
-                lock.unlock();
             }
             begin();
         }
     }
 
     private void begin() {
-        lock.lock();
-        try {
+        synchronized (this) {
             if (!isDue || isUnderWay || session.isOver()) {
                 return;
             }
             isDue = false;
             isUnderWay = true;
-        } finally {
-            lock.unlock();
         }
         checkGrants(session.held(), 0);
     }
 
     private void ended(boolean isDone) {
-        lock.lock();
-        try {
+        synchronized (this) {
             isUnderWay = false;
             isDue |= !isDone;
-        } finally {
-            lock.unlock();
         }
         if (isDone) {
             begin();

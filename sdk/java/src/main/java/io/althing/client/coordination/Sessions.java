@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /// Opens sessions. Locks use the client's default session unless the caller specifies another. The
@@ -25,7 +24,7 @@ public final class Sessions {
     private final SessionOptions options;
 
     /// Guards the field below. No code waits while it holds this lock.
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
 
     @GuardedBy("lock")
     private @Nullable Answer<Session> own;
@@ -62,27 +61,21 @@ public final class Sessions {
 
     /// Returns the client's default session, and opens it first if necessary.
     public Answer<Session> defaultSession() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             Answer<Session> held = own;
             if (held == null || isFailedOrEnded(held)) {
                 held = open(options);
                 own = held;
             }
             return held;
-        } finally {
-            lock.unlock();
         }
     }
 
     /// Returns the client's default session if it is open. Does not open one.
     public Optional<Session> current() {
         Answer<Session> held;
-        lock.lock();
-        try {
+        synchronized (lock) {
             held = own;
-        } finally {
-            lock.unlock();
         }
         return held == null || isFailedOrEnded(held) ? Optional.empty() : held.now();
     }
@@ -99,11 +92,8 @@ public final class Sessions {
     /// Closes the client's default session, if it is open.
     public void close() {
         Answer<Session> held;
-        lock.lock();
-        try {
+        synchronized (lock) {
             held = own;
-        } finally {
-            lock.unlock();
         }
         if (held != null) {
             held.now().ifPresent(Session::close);

@@ -23,7 +23,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +53,7 @@ public final class Registration implements AutoCloseable {
     private volatile boolean isUnderWay;
 
     /// Guards the fields below. No code waits while it holds this lock.
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
 
     @GuardedBy("lock")
     private ServiceInstance.State state;
@@ -136,15 +135,12 @@ public final class Registration implements AutoCloseable {
     }
 
     private boolean keep(Lease granted, InstanceId registeredId) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             if (!isClosed) {
                 lease = granted;
                 id = registeredId;
             }
             return !isClosed;
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -162,14 +158,11 @@ public final class Registration implements AutoCloseable {
     }
 
     private void lost(Lease ended) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             if (isClosed || lease != ended) {
                 return;
             }
             lease = null;
-        } finally {
-            lock.unlock();
         }
         LOG.log(System.Logger.Level.WARNING, "the registration of " + this + " was lost; registering it again");
         begin();
@@ -224,11 +217,8 @@ public final class Registration implements AutoCloseable {
 
     /// Returns the state that this application last set.
     public ServiceInstance.State state() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             return state;
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -236,11 +226,8 @@ public final class Registration implements AutoCloseable {
     /// the client registers the instance again. This method cannot override an operator's DRAINING
     /// or DOWN; see [ServiceAdmin#setState].
     public Answer<Boolean> setState(ServiceInstance.State other) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             state = other;
-        } finally {
-            lock.unlock();
         }
         return started().then(registered -> send(other));
     }
@@ -263,11 +250,8 @@ public final class Registration implements AutoCloseable {
                 .setHealth(ServiceInstance.toWire(health))
                 .setOutput(reason)
                 .build();
-        lock.lock();
-        try {
+        synchronized (lock) {
             report = request;
-        } finally {
-            lock.unlock();
         }
         return started().then(registered -> send(request));
     }
@@ -288,11 +272,8 @@ public final class Registration implements AutoCloseable {
     ///     this long.
     /// @return whether all subscribers have confirmed the change
     public Answer<Boolean> drain(Duration atMost) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             state = ServiceInstance.State.DRAINING;
-        } finally {
-            lock.unlock();
         }
         return started().then(registered -> sendDrain(atMost));
     }
@@ -339,13 +320,10 @@ public final class Registration implements AutoCloseable {
     @Nullable
     Answer<Long> end() {
         Lease held;
-        lock.lock();
-        try {
+        synchronized (lock) {
             isClosed = true;
             held = lease;
             lease = null;
-        } finally {
-            lock.unlock();
         }
         started.completeExceptionally(new ClientClosedException("the registration was closed", null));
         onClose.accept(this);
@@ -353,40 +331,28 @@ public final class Registration implements AutoCloseable {
     }
 
     private boolean isClosed() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             return isClosed;
-        } finally {
-            lock.unlock();
         }
     }
 
     private @Nullable Lease lease() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             return lease;
-        } finally {
-            lock.unlock();
         }
     }
 
     private @Nullable ReportHealthRequest report() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             return report;
-        } finally {
-            lock.unlock();
         }
     }
 
     /// Returns the instance's id including its node. Call this only after the first successful
     /// registration.
     private InstanceId registeredId() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             return id == null ? InstanceId.getDefaultInstance() : id;
-        } finally {
-            lock.unlock();
         }
     }
 

@@ -16,7 +16,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /// Renews all leases of one client over a single stream. If a renewal is pending and the stream
@@ -36,22 +35,21 @@ final class Renewals {
 
     private final Rpc rpc;
 
-    /// Guards all fields below. No code waits while it holds this lock, and sending does not block.
-    private final ReentrantLock lock = new ReentrantLock();
-
-    @GuardedBy("lock")
+    // This object's monitor guards all fields below. No code waits while it holds the monitor, and sending does not
+    // block.
+    @GuardedBy("this")
     private final Map<Long, Kept> all = new HashMap<>();
 
-    @GuardedBy("lock")
+    @GuardedBy("this")
     private @Nullable OpenStream<LeaseKeepAliveRequest> stream;
 
-    @GuardedBy("lock")
+    @GuardedBy("this")
     private boolean isOpening;
 
-    @GuardedBy("lock")
+    @GuardedBy("this")
     private int failuresInRow;
 
-    @GuardedBy("lock")
+    @GuardedBy("this")
     private long lastAnswerNanos = System.nanoTime();
 
     Renewals(Rpc rpc) {
@@ -79,24 +77,16 @@ final class Renewals {
         // Compute the remaining time from the deadline, because the lease may have been granted long before its
         // renewals start.
         long leftNanos = lease.deadlineNanos() - System.nanoTime();
-        lock.lock();
-        try {
+        synchronized (this) {
             all.put(lease.id(), kept);
             kept.tick = rpc.after(Math.min(FIRST_MAX_NANOS, leftNanos / PARTS), () -> tick(kept, true));
-        } finally {
-            lock.unlock();
         }
     }
 
-    void remove(Lease lease) {
-        lock.lock();
-        try {
-            Kept kept = all.remove(lease.id());
-            if (kept != null && kept.tick != null) {
-                kept.tick.cancel();
-            }
-        } finally {
-            lock.unlock();
+    synchronized void remove(Lease lease) {
+        Kept kept = all.remove(lease.id());
+        if (kept != null && kept.tick != null) {
+            kept.tick.cancel();
         }
     }
 
@@ -110,18 +100,15 @@ final class Renewals {
             kept.lease.lost(Lease.Loss.DEADLINE);
             return;
         }
-        lock.lock();
-        try {
+        synchronized (this) {
             long waitNanos = Math.min(renew(kept, isFirst, now), kept.lease.deadlineNanos() - now);
             kept.tick = rpc.after(Math.max(waitNanos, PAUSE_MIN_NANOS), () -> tick(kept, false));
-        } finally {
-            lock.unlock();
         }
     }
 
     /// Sends a renewal if one is due, or closes a silent stream. Returns the nanoseconds until the
     /// next check. A lease need not poll for a new stream, because a new stream renews all leases.
-    @GuardedBy("lock")
+    @GuardedBy("this")
     private long renew(Kept kept, boolean isFirst, long now) {
         long dueInNanos = kept.sentNanos + kept.lease.ttlNanos() / PARTS - now;
         if (kept.isUnderWay) {
@@ -138,7 +125,7 @@ final class Renewals {
         return kept.answerNanos();
     }
 
-    @GuardedBy("lock")
+    @GuardedBy("this")
     private void send(Kept kept, long now) {
         OpenStream<LeaseKeepAliveRequest> open = stream;
         if (open == null) {
@@ -150,7 +137,7 @@ final class Renewals {
         open.send(LeaseKeepAliveRequest.newBuilder().setID(kept.lease.id()).build());
     }
 
-    @GuardedBy("lock")
+    @GuardedBy("this")
     private void open() {
         if (!isOpening) {
             isOpening = true;
@@ -158,7 +145,7 @@ final class Renewals {
         }
     }
 
-    @GuardedBy("lock")
+    @GuardedBy("this")
     private void endStream(String why) {
         OpenStream<?> open = stream;
         if (open != null) {
@@ -167,30 +154,20 @@ final class Renewals {
     }
 
     @SuppressWarnings("GuardedBy") // The lambda runs at once, while the lock is held.
-    private void opened(OpenStream<LeaseKeepAliveRequest> opened) {
-        lock.lock();
-        try {
-            isOpening = false;
-            stream = opened;
-            opened.request(1);
-            long now = System.nanoTime();
-            all.values().stream()
-                    .sorted(Comparator.comparingLong(kept -> kept.lease.deadlineNanos() - now))
-                    .forEach(kept -> send(kept, now));
-        } finally {
-            lock.unlock();
-        }
+    private synchronized void opened(OpenStream<LeaseKeepAliveRequest> opened) {
+        isOpening = false;
+        stream = opened;
+        opened.request(1);
+        long now = System.nanoTime();
+        all.values().stream()
+                .sorted(Comparator.comparingLong(kept -> kept.lease.deadlineNanos() - now))
+                .forEach(kept -> send(kept, now));
     }
 
-    private void reopen() {
-        lock.lock();
-        try {
-            isOpening = false;
-            if (!all.isEmpty() && stream == null && !rpc.isClosed()) {
-                open();
-            }
-        } finally {
-            lock.unlock();
+    private synchronized void reopen() {
+        isOpening = false;
+        if (!all.isEmpty() && stream == null && !rpc.isClosed()) {
+            open();
         }
     }
 
@@ -200,8 +177,7 @@ final class Renewals {
             Kept kept;
             OpenStream<?> open;
             long sentNanos;
-            lock.lock();
-            try {
+            synchronized (Renewals.this) {
                 failuresInRow = 0;
                 lastAnswerNanos = System.nanoTime();
                 open = stream;
@@ -210,8 +186,6 @@ final class Renewals {
                 if (kept != null) {
                     kept.isUnderWay = false;
                 }
-            } finally {
-                lock.unlock();
             }
             if (open != null) {
                 rpc.answered(open);
@@ -236,8 +210,7 @@ final class Renewals {
         public void onClose(Status status, Metadata trailers) {
             OpenStream<?> ended;
             long pause;
-            lock.lock();
-            try {
+            synchronized (Renewals.this) {
                 ended = stream;
                 stream = null;
                 // Prevent reopening until the pause is over. Renewals that become due meanwhile wait for the new
@@ -245,8 +218,6 @@ final class Renewals {
                 isOpening = true;
                 all.values().forEach(kept -> kept.isUnderWay = false);
                 pause = PAUSE_MIN_NANOS << Math.min(failuresInRow++, DOUBLINGS_MAX);
-            } finally {
-                lock.unlock();
             }
             if (!rpc.isClosed()) {
                 rpc.lost(ended, status, Renewals.this::reopen, pause);

@@ -18,7 +18,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -63,7 +62,7 @@ public final class RateLimiter implements AutoCloseable {
     private final Scheduling scheduling;
 
     /// Guards all fields below. No code waits or calls listeners while it holds this lock.
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
 
     private final PermitBuffer permitBuffer;
 
@@ -169,8 +168,7 @@ public final class RateLimiter implements AutoCloseable {
         }
         PendingAcquire pendingAcquire;
         boolean isToAsk;
-        lock.lock();
-        try {
+        synchronized (lock) {
             long now = scheduling.nanos.getAsLong();
             permitBuffer.expire(now);
             if (isClosed) {
@@ -187,8 +185,6 @@ public final class RateLimiter implements AutoCloseable {
             waiting.add(pendingAcquire);
             isToAsk = !isAsking && (pause == null || now - noneBeforeNanos >= 0 && atMostNanos == 0);
             isAsking |= isToAsk;
-        } finally {
-            lock.unlock();
         }
         if (atMostNanos > 0 && atMostNanos != PendingAcquire.FOREVER) {
             pendingAcquire.end = scheduling.delayedExecutor.after(atMostNanos, () -> leave(pendingAcquire, false));
@@ -209,8 +205,7 @@ public final class RateLimiter implements AutoCloseable {
 
     private void sendRequest() {
         long wanted = 0;
-        lock.lock();
-        try {
+        synchronized (lock) {
             if (pause != null) {
                 pause.cancel();
                 pause = null;
@@ -223,8 +218,6 @@ public final class RateLimiter implements AutoCloseable {
                 return;
             }
             wanted = Math.max(wanted, permitBuffer.step(scheduling.nanos.getAsLong()));
-        } finally {
-            lock.unlock();
         }
         long requested = wanted;
         long sentNanos = scheduling.nanos.getAsLong();
@@ -240,8 +233,7 @@ public final class RateLimiter implements AutoCloseable {
     private void granted(PermitSource.Taken taken, long requested, long sentNanos) {
         List<PendingAcquire> served = new ArrayList<>();
         List<PendingAcquire> timedOut = new ArrayList<>();
-        lock.lock();
-        try {
+        synchronized (lock) {
             isAsking = false;
             if (isClosed) {
                 return;
@@ -256,8 +248,6 @@ public final class RateLimiter implements AutoCloseable {
             dropTimedOut(timedOut);
             serve(served);
             scheduleNextRequest(taken.waitNanos());
-        } finally {
-            lock.unlock();
         }
         complete(served, true);
         complete(timedOut, false);
@@ -314,43 +304,34 @@ public final class RateLimiter implements AutoCloseable {
     }
 
     private void requestAgain() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             if (isAsking) {
                 return;
             }
             isAsking = true;
-        } finally {
-            lock.unlock();
         }
         sendRequest();
     }
 
     private void failed(AlthingException failure) {
         List<PendingAcquire> all;
-        lock.lock();
-        try {
+        synchronized (lock) {
             isAsking = false;
             all = List.copyOf(waiting);
             waiting.clear();
-        } finally {
-            lock.unlock();
         }
         all.forEach(each -> end(each).completeExceptionally(failure));
     }
 
     private void leave(PendingAcquire pendingAcquire, boolean isWithdrawn) {
         List<PendingAcquire> served = new ArrayList<>();
-        lock.lock();
-        try {
+        synchronized (lock) {
             if (!waiting.remove(pendingAcquire)) {
                 return;
             }
             permitBuffer.addBack(pendingAcquire.has, pendingAcquire.hasSinceNanos);
             permitBuffer.expire(scheduling.nanos.getAsLong());
             serve(served);
-        } finally {
-            lock.unlock();
         }
         complete(served, true);
         if (isWithdrawn) {
@@ -377,15 +358,12 @@ public final class RateLimiter implements AutoCloseable {
     /// lost.
     @Override
     public void close() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             isClosed = true;
             if (pause != null) {
                 pause.cancel();
                 pause = null;
             }
-        } finally {
-            lock.unlock();
         }
         failed(closed());
     }

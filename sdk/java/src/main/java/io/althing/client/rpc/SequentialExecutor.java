@@ -4,7 +4,6 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /// Runs tasks one after the other, in order, on an executor that would run them concurrently.
@@ -13,13 +12,11 @@ public final class SequentialExecutor implements Executor {
 
     private final Executor executor;
 
-    /// Guards the two fields below. No code waits or runs tasks while it holds this lock.
-    private final ReentrantLock lock = new ReentrantLock();
-
-    @GuardedBy("lock")
+    // This object's monitor guards the two fields below. No code waits or runs tasks while it holds the monitor.
+    @GuardedBy("this")
     private final Queue<Runnable> waiting = new ArrayDeque<>();
 
-    @GuardedBy("lock")
+    @GuardedBy("this")
     private boolean isRunning;
 
     public SequentialExecutor(Executor executor) {
@@ -28,15 +25,12 @@ public final class SequentialExecutor implements Executor {
 
     @Override
     public void execute(Runnable task) {
-        lock.lock();
-        try {
+        synchronized (this) {
             waiting.add(task);
             if (isRunning) {
                 return;
             }
             isRunning = true;
-        } finally {
-            lock.unlock();
         }
         executor.execute(this::run);
     }
@@ -52,14 +46,9 @@ public final class SequentialExecutor implements Executor {
         }
     }
 
-    private @Nullable Runnable next() {
-        lock.lock();
-        try {
-            Runnable task = waiting.poll();
-            isRunning = task != null;
-            return task;
-        } finally {
-            lock.unlock();
-        }
+    private synchronized @Nullable Runnable next() {
+        Runnable task = waiting.poll();
+        isRunning = task != null;
+        return task;
     }
 }

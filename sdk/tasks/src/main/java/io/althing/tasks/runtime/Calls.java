@@ -154,11 +154,7 @@ final class Calls {
     }
 
     ActorChannel channel(String actor) {
-        ActorChannel channel = channels.get(actor);
-        if (channel == null) {
-            channel = new ActorChannel(core, actor);
-            channels.put(actor, channel);
-        }
+        ActorChannel channel = channels.computeIfAbsent(actor, any -> new ActorChannel(core, actor));
         return channel;
     }
 
@@ -273,11 +269,7 @@ final class Calls {
                         .getKey();
         ControlView.Demand demand = requireNonNull(call.demand);
         String key = demand.resources().isEmpty() && demand.group().isEmpty() ? preferred : preferred + demand;
-        TaskQueue queue = queues.get(key);
-        if (queue == null) {
-            queue = new TaskQueue(core, key, demand, preferred);
-            queues.put(key, queue);
-        }
+        TaskQueue queue = queues.computeIfAbsent(key, any -> new TaskQueue(core, key, demand, preferred));
         return queue;
     }
 

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
 /// Executes the faults of a script and counts them. It destroys data on a minority of the machines
@@ -320,18 +321,14 @@ public final class FaultInjector {
         });
     }
 
-    private interface Destruction {
-        boolean isDone();
-    }
-
     /// Crashes the victim and damages its data, and returns whether data was damaged. Does nothing
     /// unless all other members know the victim's directory id and a majority stays undamaged.
-    private boolean destroy(SimMember victim, Destruction destruction) {
+    private boolean destroy(SimMember victim, BooleanSupplier destruction) {
         if (isTooMuch() || !isIntact(victim)) {
             return false;
         }
         victim.crash(CrashPolicy.ALL);
-        if (destruction.isDone()) {
+        if (destruction.getAsBoolean()) {
             destroyed++;
             return true;
         }

@@ -26,11 +26,8 @@ public enum MessageKind {
     boolean matches(PeerMessage message) {
         return switch (message) {
             case PeerMessage.Consensus(var inner) -> this == of(inner);
-            case PeerMessage.Forward forward -> this == FORWARD;
-            case PeerMessage.ForwardBulk bulk -> this == FORWARD;
-            case PeerMessage.ForwardRefused refused -> this == FORWARD;
-            case PeerMessage.SnapshotAck ack -> this == SNAPSHOT_VERDICT;
-            case PeerMessage.SnapshotProgress news -> this == SNAPSHOT_VERDICT;
+            case PeerMessage.Forward _, PeerMessage.ForwardBulk _, PeerMessage.ForwardRefused _ -> this == FORWARD;
+            case PeerMessage.SnapshotAck _, PeerMessage.SnapshotProgress _ -> this == SNAPSHOT_VERDICT;
             default -> false;
         };
     }
@@ -41,12 +38,9 @@ public enum MessageKind {
             case RaftMessage.VoteReply reply -> VOTE;
             case RaftMessage.AppendRequest request -> ENTRIES;
             case RaftMessage.AppendReply reply -> ACKNOWLEDGEMENT;
-            case RaftMessage.Heartbeat heartbeat -> HEARTBEAT_REPLY;
-            case RaftMessage.HeartbeatReply reply -> HEARTBEAT_REPLY;
-            case RaftMessage.Committed committed -> HEARTBEAT_REPLY;
+            case RaftMessage.Heartbeat _, RaftMessage.HeartbeatReply _, RaftMessage.Committed _ -> HEARTBEAT_REPLY;
             case RaftMessage.TimeoutNow timeoutNow -> VOTE_REQUEST;
-            case RaftMessage.ReadIndexRequest request -> READ_INDEX;
-            case RaftMessage.ReadIndexReply reply -> READ_INDEX;
+            case RaftMessage.ReadIndexRequest _, RaftMessage.ReadIndexReply _ -> READ_INDEX;
         };
     }
 }

@@ -151,11 +151,8 @@ public final class SimDisk {
 
     /// Replaces the disk by an empty one.
     public void wipe() {
-        names.clear();
-        durableNames.clear();
-        pendingNames.clear();
+        load(new TreeMap<>());
         isDamaged = true;
-        mount = new Mount();
     }
 
     /// Exchanges the disks of two machines that are down.

@@ -27,10 +27,8 @@ public final class ForkedJvm {
         Process process = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
-        try (var out = process.getInputStream()) {
-            List<String> lines = new String(out.readAllBytes(), StandardCharsets.UTF_8)
-                    .lines()
-                    .toList();
+        try (var out = process.inputReader(StandardCharsets.UTF_8)) {
+            List<String> lines = out.readAllLines();
             if (lines.size() != seeds.size()) {
                 throw new IOException(
                         "the other JVM reported " + lines.size() + " runs instead of " + seeds.size() + ": " + lines);

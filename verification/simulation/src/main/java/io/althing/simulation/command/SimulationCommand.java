@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /// The command line `./althing sim`: runs one seed with a trace or many seeds in parallel, shrinks
@@ -100,12 +102,9 @@ public record SimulationCommand(PrintStream out, Function<Path, PatchCompiler> c
         if (counts.isEmpty()) {
             return "none";
         }
-        StringBuilder words = new StringBuilder();
-        counts.forEach((name, count) -> words.append(words.isEmpty() ? "" : ", ")
-                .append(name.toLowerCase(Locale.ROOT).replace('_', ' '))
-                .append(' ')
-                .append(count));
-        return words.toString();
+        return counts.entrySet().stream()
+                .map(each -> each.getKey().toLowerCase(Locale.ROOT).replace('_', ' ') + " " + each.getValue())
+                .collect(Collectors.joining(", "));
     }
 
     private int shrink(SimulationRunner simulationRunner, String script) {

@@ -46,11 +46,7 @@ public final class Probe {
         if (share == 0) {
             return false;
         }
-        Boolean isActive = CHANCES.get(name);
-        if (isActive == null) {
-            isActive = random.nextDouble() < share;
-            CHANCES.put(name, isActive);
-        }
+        Boolean isActive = CHANCES.computeIfAbsent(name, any -> random.nextDouble() < share);
         return isActive && random.nextDouble() < share;
     }
 

@@ -106,7 +106,7 @@ final class AclReads {
     }
 
     static long nowMillis(ApiCall call) {
-        return call.environment().member().majorityClock().millis();
+        return call.member().majorityClock().millis();
     }
 
     static Stored<AclToken> liveToken(ApiCall call, AclView view, UUID accessor) {

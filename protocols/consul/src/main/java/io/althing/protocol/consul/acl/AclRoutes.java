@@ -58,7 +58,7 @@ public final class AclRoutes {
 
     private static ApiRoute withAuthentication(ApiRoute route) {
         return new ApiRoute(route.method(), route.pattern(), route.access(), call -> {
-            if (!call.environment().member().store().auth().isEnabled()) {
+            if (!call.member().store().auth().isEnabled()) {
                 throw new ApiException(401, "ACL support disabled");
             }
             route.handler().accept(call);

@@ -173,7 +173,7 @@ record AclWrites(ApiCall call, Caller caller) {
     }
 
     private void write(ConsulRequest request, Function<AclView, Optional<? extends JsonNode>> result) {
-        var member = call.environment().member();
+        var member = call.member();
         var origin = new RequestOrigin(AclReads.nowMillis(call), member.status().memberId(), call.clientAddress());
         Command command;
         try {

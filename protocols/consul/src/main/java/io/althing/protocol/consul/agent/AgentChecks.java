@@ -123,8 +123,7 @@ final class AgentChecks {
     }
 
     private static void renew(ApiCall call, long lease, RegistryOperation.ReportHealth operation) {
-        call.environment()
-                .member()
+        call.member()
                 .keepAlive(
                         lease,
                         outcome -> call.run(() -> {

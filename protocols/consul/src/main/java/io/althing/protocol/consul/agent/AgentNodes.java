@@ -106,7 +106,7 @@ final class AgentNodes {
                 next.accept(view, List.of());
                 return;
             }
-            Member member = call.environment().member();
+            Member member = call.member();
             member.health(health -> call.read(later -> next.accept(
                     new RegistryView(later.keys(RegistryModule.NUMBER)),
                     member.members().stream()

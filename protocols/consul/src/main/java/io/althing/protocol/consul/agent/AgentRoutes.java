@@ -18,8 +18,6 @@ import io.althing.raft.RaftRole;
 import io.althing.store.data.Bytes;
 import java.net.URI;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -78,14 +76,15 @@ public final class AgentRoutes {
     }
 
     private static void self(ApiCall call) {
-        var member = call.environment().member();
+        var member = call.member();
         var status = member.status();
         MemberView view = member.members().stream()
                 .filter(each -> each.id() == status.memberId())
                 .findFirst()
                 .orElseThrow(() -> new ApiException(500, "this member has not joined its cluster yet"));
         var node = new RegistryView(member.store().keys(RegistryModule.NUMBER)).node(status.name());
-        var config = JsonTrees.object()
+        var self = JsonTrees.object();
+        self.putObject("Config")
                 .put("Datacenter", call.environment().datacenter())
                 .put("PrimaryDatacenter", call.environment().datacenter())
                 .put("NodeName", status.name())
@@ -93,12 +92,10 @@ public final class AgentRoutes {
                 .put("Server", true)
                 .put("Revision", "althing")
                 .put("Version", API_VERSION);
-        var debugConfig = JsonTrees.object()
+        self.putObject("DebugConfig")
                 .put("SerfAdvertiseAddrLAN", "tcp://" + address(view))
                 .put("SerfAdvertiseAddrWAN", "tcp://" + address(view));
-        var self = JsonTrees.object();
-        self.set("Config", config);
-        self.set("DebugConfig", debugConfig);
+
         self.set("Member", member(call, view, true));
         self.set("Meta", JsonTrees.object());
         self.set("Stats", stats(member));
@@ -108,13 +105,14 @@ public final class AgentRoutes {
     /// Returns the statistics that `consul info` prints. Scripts use them to find the leader.
     private static ObjectNode stats(Member member) {
         var status = member.status();
-        var consul = JsonTrees.object()
+        var stats = JsonTrees.object();
+        var consul = stats.putObject("consul")
                 .put("server", "true")
                 .put("leader", Boolean.toString(status.role() == RaftRole.LEADER));
         member.members().stream()
                 .filter(each -> each.id() == status.leaderId())
                 .forEach(leader -> consul.put("leader_addr", address(leader)));
-        var raft = JsonTrees.object();
+        var raft = stats.putObject("raft");
         String follower = status.role() == RaftRole.FOLLOWER || status.isLearner() ? "Follower" : "Candidate";
         raft.put("state", status.role() == RaftRole.LEADER ? "Leader" : follower);
         raft.put("term", Long.toString(status.term()));
@@ -122,9 +120,6 @@ public final class AgentRoutes {
         raft.put("commit_index", Long.toString(status.commitIndex()));
         raft.put("applied_index", Long.toString(status.appliedIndex()));
         raft.put("last_contact", GoDuration.format(member.sinceLeaderContact()));
-        var stats = JsonTrees.object();
-        stats.set("consul", consul);
-        stats.set("raft", raft);
         return stats;
     }
 
@@ -144,18 +139,12 @@ public final class AgentRoutes {
         json.put("Name", member.name() + suffix);
         json.put("Addr", url.getHost());
         json.put("Port", url.getPort());
-        json.set(
-                "Tags",
-                JsonTrees.object(new TreeMap<>(Map.of(
-                        "role",
-                        "consul",
-                        "dc",
-                        call.environment().datacenter(),
-                        "build",
-                        // Nomad reads the version only if a colon and a build name follow it.
-                        API_VERSION + ":althing",
-                        "acls",
-                        call.environment().member().store().auth().isEnabled() ? "1" : "0"))));
+        // Nomad reads the version only if a colon and a build name follow it.
+        json.putObject("Tags")
+                .put("acls", call.member().store().auth().isEnabled() ? "1" : "0")
+                .put("build", API_VERSION + ":althing")
+                .put("dc", call.environment().datacenter())
+                .put("role", "consul");
         json.put("Status", isAlive ? STATUS_ALIVE : STATUS_FAILED);
         for (String version : List.of("Protocol", "Delegate")) {
             json.put(version + "Min", 2);
@@ -166,12 +155,12 @@ public final class AgentRoutes {
     }
 
     private static void members(ApiCall call) {
-        call.environment().member().health(health -> call.onReader(() -> members(call, health)));
+        call.member().health(health -> call.onReader(() -> members(call, health)));
     }
 
     private static void members(ApiCall call, ClusterHealth health) {
         var permissions = call.permissions();
-        var visible = call.environment().member().members().stream()
+        var visible = call.member().members().stream()
                 .filter(member -> permissions.allows(RegistryView.nodeName(member.name())))
                 .map(member -> member(call, member, health.isAlive(member.id())))
                 .toList();
@@ -200,7 +189,7 @@ public final class AgentRoutes {
     /// Accepts a join only for this member's own address, where it does nothing. Other addresses
     /// are rejected, because members do not join through this API.
     private static void join(ApiCall call) {
-        var member = call.environment().member();
+        var member = call.member();
         boolean isOwn = member.members().stream()
                 .anyMatch(each ->
                         each.id() == member.status().memberId() && address(each).equals(call.part(0)));

@@ -139,12 +139,7 @@ final class AgentServices {
     }
 
     static boolean isOn(ApiCall call, String parameter) {
-        return switch (call.parameter(parameter)) {
-            case "1", "t", "T", "true", "True", "TRUE" -> true;
-            case "" -> call.has(parameter);
-            case "0", "f", "F", "false", "False", "FALSE" -> false;
-            default -> throw ApiException.badRequest("Invalid value for " + parameter + ": it must be true or false");
-        };
+        return call.isOn(parameter, "Invalid value for " + parameter + ": it must be true or false");
     }
 
     private static void deregister(ApiCall call) {

@@ -47,7 +47,7 @@ public final class CatalogRoutes {
     }
 
     private static void datacenters(ApiCall call) {
-        call.lookUp(() -> new DatacentersView(call.environment().member().store()).nearestFirst(), others -> {
+        call.lookUp(() -> new DatacentersView(call.member().store()).nearestFirst(), others -> {
             var names = new ArrayList<>(List.of(call.environment().datacenter()));
             others.forEach(each -> names.add(each.name()));
             call.respond(JsonTrees.array(names));

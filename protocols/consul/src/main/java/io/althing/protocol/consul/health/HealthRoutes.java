@@ -8,7 +8,6 @@ import io.althing.feature.registry.state.model.ServiceInstance;
 import io.althing.format.json.JsonTrees;
 import io.althing.protocol.consul.filter.Filter;
 import io.althing.protocol.consul.http.ApiCall;
-import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.ApiRoute;
 import io.althing.protocol.consul.json.HealthText;
 import io.althing.protocol.consul.registry.Proxies;
@@ -107,12 +106,7 @@ public final class HealthRoutes {
     }
 
     private static boolean isPassingOnly(ApiCall call) {
-        return switch (call.parameter("passing")) {
-            case "" -> call.has("passing");
-            case "1", "t", "T", "true", "True", "TRUE" -> true;
-            case "0", "f", "F", "false", "False", "FALSE" -> false;
-            default -> throw ApiException.badRequest("Invalid value for ?passing");
-        };
+        return call.isOn("passing", "Invalid value for ?passing");
     }
 
     private static List<ObjectNode> entries(

@@ -77,6 +77,10 @@ public final class ApiCall {
         return caller;
     }
 
+    public Member member() {
+        return environment.member();
+    }
+
     /// Returns the IP address that the request came from.
     public String clientAddress() {
         return exchange.client().address();
@@ -132,6 +136,16 @@ public final class ApiCall {
     /// missing.
     public String parameter(String name) {
         return parameters(name).isEmpty() ? "" : parameters(name).getFirst();
+    }
+
+    /// Parses a boolean parameter as Go does. A parameter without a value is true.
+    public boolean isOn(String name, String ifInvalid) {
+        return switch (parameter(name)) {
+            case "" -> has(name);
+            case "1", "t", "T", "true", "True", "TRUE" -> true;
+            case "0", "f", "F", "false", "False", "FALSE" -> false;
+            default -> throw ApiException.badRequest(ifInvalid);
+        };
     }
 
     /// Returns the node of the agent that the client talks to. This is the member's own node,

@@ -80,9 +80,9 @@ public final class ServiceJson {
 
     private static ObjectNode taggedAddresses(Instance instance) {
         var json = JsonTrees.object();
-        instance.taggedAddresses().forEach((name, tagged) -> {
-            json.putObject(name).put("Address", tagged.address()).put("Port", tagged.port());
-        });
+        instance.taggedAddresses()
+                .forEach((name, tagged) ->
+                        json.putObject(name).put("Address", tagged.address()).put("Port", tagged.port()));
         return json;
     }
 

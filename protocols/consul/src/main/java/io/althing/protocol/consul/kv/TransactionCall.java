@@ -223,7 +223,7 @@ final class TransactionCall {
     /// As in Consul, results that the caller may not read are left out. An error would wrongly
     /// suggest that nothing has changed.
     private void readChanges() {
-        var registry = new RegistryView(call.environment().member().store().keys(RegistryModule.NUMBER));
+        var registry = new RegistryView(call.member().store().keys(RegistryModule.NUMBER));
         for (int i = changePositions.getFirst(); i < steps.size(); i++) {
             if (steps.get(i) instanceof OnRegistry(var _, var _, var result) && !results.containsKey(i)) {
                 var found = result.in(registry);
@@ -250,9 +250,8 @@ final class TransactionCall {
         }
         var response = JsonTrees.object();
         var list = JsonTrees.array();
-        errors.forEach((position, text) -> {
-            list.addObject().put("OpIndex", position).put("What", text);
-        });
+        errors.forEach(
+                (position, text) -> list.addObject().put("OpIndex", position).put("What", text));
         response.set("Results", NullNode.instance);
         response.set("Errors", list);
         call.respond(call.json(409, response));

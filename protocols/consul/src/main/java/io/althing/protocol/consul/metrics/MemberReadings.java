@@ -30,12 +30,11 @@ public final class MemberReadings {
     private record Window(Histogram.@Nullable Values older, Histogram.Values newer, long newerNanos) {}
 
     public void respond(ApiCall call, String host) {
-        call.environment()
-                .member()
+        call.member()
                 .health(health -> call.onReader(() -> {
                     var metrics = new ConsulMetrics(host);
                     addCluster(metrics, call, health);
-                    addRaft(metrics, call.environment().member());
+                    addRaft(metrics, call.member());
                     call.respond(
                             call.parameter("format").equals("prometheus")
                                     ? new ApiResponse(
@@ -48,7 +47,7 @@ public final class MemberReadings {
     }
 
     private static void addCluster(ConsulMetrics metrics, ApiCall call, ClusterHealth health) {
-        Member member = call.environment().member();
+        Member member = call.member();
         boolean isHealthy = health.leaderId() != 0 && health.members().stream().allMatch(each -> each.isCaughtUp());
         metrics.gauge("autopilot.healthy", "Whether all members are alive and caught up.", isHealthy ? 1 : 0);
         metrics.gauge("autopilot.failure_tolerance", "Voters that may still fail.", health.failureTolerance());

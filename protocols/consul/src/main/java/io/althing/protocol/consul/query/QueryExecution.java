@@ -40,8 +40,8 @@ final class QueryExecution {
             result.set("DNS", QueryJson.dns(query));
             result.put("Datacenter", datacenter);
             result.put("Failovers", found.failovers());
-            long ageMillis = registry.ageMillis(
-                    store, call.environment().member().clusterClock().millis());
+            long ageMillis =
+                    registry.ageMillis(store, call.member().clusterClock().millis());
             call.respond(call.json(result).with("X-Consul-LastContact", Long.toString(ageMillis)));
         });
     }

@@ -15,10 +15,10 @@ import io.althing.protocol.consul.http.ApiRoute;
 import io.althing.protocol.consul.http.BlockingQuery;
 import io.althing.protocol.consul.json.BodySchema;
 import io.althing.protocol.consul.kv.ConsulCommands;
-import io.althing.store.command.ModuleResponse;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /// The routes that create, read, update, delete and execute prepared queries.
 public final class QueryRoutes {
@@ -37,17 +37,16 @@ public final class QueryRoutes {
 
     private static void create(ApiCall call) {
         var query = parse(call, UUID.randomUUID());
-        ConsulCommands.write(call, new ConsulRequest.PutQuery(query, null), response -> {
-            check(response);
-            call.respond(JsonTrees.object().put("ID", query.id().toString()));
-        });
+        write(
+                call,
+                new ConsulRequest.PutQuery(query, null),
+                () -> call.respond(JsonTrees.object().put("ID", query.id().toString())));
     }
 
     private static PreparedQuery parse(ApiCall call, UUID id) {
         var query = QueryJson.parse(BodySchema.QUERY.read(call), id);
         checkLength(query.name());
-        if (!query.token().isEmpty()
-                && call.environment().member().store().auth().isEnabled()) {
+        if (!query.token().isEmpty() && call.member().store().auth().isEnabled()) {
             throw ApiException.badRequest("Token is not supported: a query runs with the permissions of its caller,"
                     + " so let that user read the service");
         }
@@ -64,27 +63,21 @@ public final class QueryRoutes {
     private static void update(ApiCall call) {
         find(call, before -> {
             var query = parse(call, before.id());
-            ConsulCommands.write(call, new ConsulRequest.PutQuery(query, before.name()), response -> {
-                check(response);
-                call.respondOk();
-            });
+            write(call, new ConsulRequest.PutQuery(query, before.name()), call::respondOk);
         });
     }
 
     private static void delete(ApiCall call) {
-        find(
-                call,
-                query -> ConsulCommands.write(
-                        call, new ConsulRequest.DeleteQuery(query.id(), query.name()), response -> {
-                            check(response);
-                            call.respondOk();
-                        }));
+        find(call, query -> write(call, new ConsulRequest.DeleteQuery(query.id(), query.name()), call::respondOk));
     }
 
-    private static void check(ModuleResponse response) {
-        if (response instanceof Refusal refusal) {
-            throw new ApiException(500, refusal.message());
-        }
+    private static void write(ApiCall call, ConsulRequest request, Runnable then) {
+        ConsulCommands.write(call, request, response -> {
+            if (response instanceof Refusal refusal) {
+                throw new ApiException(500, refusal.message());
+            }
+            then.run();
+        });
     }
 
     /// Finds the query that the request names by its id.
@@ -129,21 +122,15 @@ public final class QueryRoutes {
         return call.permissions().allows(ConsulView.nameOfQuery(query.name()));
     }
 
-    private interface Read {
-        List<Versioned<PreparedQuery>> of(ConsulView view);
-    }
-
-    private static void answer(ApiCall call, Read read) {
+    private static void answer(ApiCall call, Function<ConsulView, List<Versioned<PreparedQuery>>> read) {
         call.answer(new BlockingQuery(
                 ConsulModule.MACHINE,
                 ConsulView.changesOfQueries(),
                 keys -> new ConsulView(keys).revisionOfQueries(),
-                keys -> call.json(json(read.of(new ConsulView(keys))))));
+                keys -> call.json(json(read.apply(new ConsulView(keys))))));
     }
 
     private static ArrayNode json(List<Versioned<PreparedQuery>> queries) {
-        var list = JsonTrees.array();
-        queries.forEach(query -> list.add(QueryJson.of(query)));
-        return list;
+        return JsonTrees.array(queries.stream().map(QueryJson::of).toList());
     }
 }

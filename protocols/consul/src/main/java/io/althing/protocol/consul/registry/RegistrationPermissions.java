@@ -27,8 +27,8 @@ public final class RegistrationPermissions {
     /// Runs `next` if the caller may register the instances and checks in these operations.
     /// Otherwise it responds with an error or throws one. Call this after a linearizable read.
     public static void require(ApiCall call, List<RegistryOperation> operations, Runnable next) {
-        var view = RegistryLocation.LOCAL.view(call.environment().member().store());
-        var teams = call.environment().member().store().auth().teams();
+        var view = RegistryLocation.LOCAL.view(call.member().store());
+        var teams = call.member().store().auth().teams();
         Predicate<Bytes> mayWrite = key -> call.mayWrite(call.caller(), key);
         try {
             RegistrationRules.checkIds(teams, call.caller(), mayWrite, operations, view);
@@ -73,7 +73,7 @@ public final class RegistrationPermissions {
     /// Refuses a request that refers to a node or check of another team, whether or not that
     /// exists.
     public static void refuseOtherTeams(ApiCall call, RegistryView view, String node, List<String> checks) {
-        var teams = call.environment().member().store().auth().teams();
+        var teams = call.member().store().auth().teams();
         if (RegistrationRules.isOfOtherTeam(teams, call.caller(), view, node, checks)
                 && !call.permissions().allows(RegistryView.nodeName(node))) {
             throw ApiException.permissionDenied();

@@ -103,7 +103,7 @@ public final class RegistryChanges {
         }
         RegistryProposer.write(call, operations, () -> {
             if (!renewed.isEmpty()) {
-                call.environment().member().keepAlive(renewed, _ -> {});
+                call.member().keepAlive(renewed, _ -> {});
             }
             done.run();
         });

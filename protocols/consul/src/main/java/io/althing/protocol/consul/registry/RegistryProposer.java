@@ -56,7 +56,7 @@ public final class RegistryProposer {
     }
 
     static boolean isPermitted(ApiCall call, RegistryRequest request) {
-        var authorizer = call.environment().member().store().authorizer();
+        var authorizer = call.member().store().authorizer();
         return authorizer.check(request.command().onBehalfOf(call.caller())) == null;
     }
 

@@ -47,7 +47,7 @@ final class SessionCreation {
     private SessionCreation() {}
 
     static void create(ApiCall call) {
-        var member = call.environment().member();
+        var member = call.member();
         if (LeaseRules.isFull(member, call.caller())) {
             throw new ApiException(429, "the cluster has too many sessions and leases: end some of them");
         }
@@ -70,7 +70,7 @@ final class SessionCreation {
     }
 
     private static ConsulSession session(ApiCall call, JsonFields fields) {
-        var member = call.environment().member();
+        var member = call.member();
         List<String> checks = new ArrayList<>(fields.texts("NodeChecks"));
         // "Checks" is the old name of "NodeChecks", from before Consul had service checks in sessions.
         fields.texts("Checks").stream().filter(check -> !checks.contains(check)).forEach(checks::add);

@@ -14,6 +14,7 @@ import io.althing.protocol.consul.http.BlockingQuery;
 import io.althing.protocol.consul.kv.ConsulCommands;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -50,8 +51,7 @@ public final class SessionRoutes {
                 throw notFound(call);
             }
             checkOwner(call, session.value());
-            call.environment()
-                    .member()
+            call.member()
                     .keepAlive(session.value().lease(), outcome -> call.run(() -> renewed(call, session, outcome)));
         });
     }
@@ -74,7 +74,7 @@ public final class SessionRoutes {
     /// it.
     private static void checkOwner(ApiCall call, ConsulSession session) {
         var command = ConsulCommands.command(new ConsulRequest.DestroySession(session.id(), session.node()));
-        if (call.environment().member().store().authorizer().check(command.onBehalfOf(call.caller())) != null) {
+        if (call.member().store().authorizer().check(command.onBehalfOf(call.caller())) != null) {
             throw ApiException.permissionDenied();
         }
     }
@@ -116,11 +116,7 @@ public final class SessionRoutes {
                         .toList());
     }
 
-    private interface Read {
-        List<Versioned<ConsulSession>> of(ConsulView view);
-    }
-
-    private static void answer(ApiCall call, Read read) {
+    private static void answer(ApiCall call, Function<ConsulView, List<Versioned<ConsulSession>>> read) {
         call.answer(new BlockingQuery(
                 ConsulModule.MACHINE,
                 ConsulView.changesOfSessions(),
@@ -128,7 +124,7 @@ public final class SessionRoutes {
                 keys -> {
                     var permissions = call.permissions();
                     var list = JsonTrees.array();
-                    for (Versioned<ConsulSession> session : read.of(new ConsulView(keys))) {
+                    for (Versioned<ConsulSession> session : read.apply(new ConsulView(keys))) {
                         if (permissions.allows(
                                 ConsulView.nameOfSession(session.value().node()))) {
                             list.add(SessionJson.of(session));

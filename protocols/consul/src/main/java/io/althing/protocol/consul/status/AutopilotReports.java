@@ -16,8 +16,7 @@ final class AutopilotReports {
     private AutopilotReports() {}
 
     static void health(ApiCall call) {
-        call.environment()
-                .member()
+        call.member()
                 .health(health -> call.run(() -> {
                     var servers = JsonTrees.array();
                     forEachServer(call, health, (member, server) -> {
@@ -33,7 +32,7 @@ final class AutopilotReports {
     /// Responds with the thresholds that [#health] uses. `CleanupDeadServers` is false, because the
     /// cluster never removes a failed member by itself.
     static void configuration(ApiCall call) {
-        long timeoutMillis = call.environment().member().status().electionTimeoutMillis();
+        long timeoutMillis = call.member().status().electionTimeoutMillis();
         call.respond(JsonTrees.object()
                 .put("CleanupDeadServers", false)
                 .put("LastContactThreshold", GoDuration.format(Duration.ofMillis(timeoutMillis)))
@@ -43,8 +42,7 @@ final class AutopilotReports {
     }
 
     static void state(ApiCall call) {
-        call.environment()
-                .member()
+        call.member()
                 .health(health -> call.run(() -> {
                     var servers = JsonTrees.object();
                     var voters = JsonTrees.array();
@@ -75,7 +73,7 @@ final class AutopilotReports {
     }
 
     private static void forEachServer(ApiCall call, ClusterHealth health, BiConsumer<MemberHealth, ObjectNode> each) {
-        for (MemberView view : call.environment().member().members()) {
+        for (MemberView view : call.member().members()) {
             for (MemberHealth member : health.members()) {
                 if (member.id() == view.id()) {
                     ObjectNode server = OperatorRoutes.server(view, health.leaderId());

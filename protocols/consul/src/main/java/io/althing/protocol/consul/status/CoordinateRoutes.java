@@ -52,13 +52,12 @@ public final class CoordinateRoutes {
 
     private static void datacenters(ApiCall call) {
         call.lookUp(
-                () -> new DatacentersView(call.environment().member().store()).nearestFirst(),
-                others -> datacenters(call, others));
+                () -> new DatacentersView(call.member().store()).nearestFirst(), others -> datacenters(call, others));
     }
 
     private static void datacenters(ApiCall call, List<Datacenter> others) {
         var members = JsonTrees.array();
-        call.environment().member().members().forEach(member -> members.add(entry(member.name())));
+        call.member().members().forEach(member -> members.add(entry(member.name())));
         var datacenters = JsonTrees.array().add(datacenter(call.environment().datacenter(), members));
         for (Datacenter other : others) {
             var coordinates = JsonTrees.array().add(entry(other.name(), other.roundTripMicros() / MICROS_PER_SECOND));

@@ -51,7 +51,7 @@ public final class OperatorRoutes {
     }
 
     private static void configuration(ApiCall call) {
-        Member member = call.environment().member();
+        Member member = call.member();
         var status = member.status();
         var servers = JsonTrees.array();
         for (MemberView each : member.members()) {

@@ -23,7 +23,7 @@ public final class StatusRoutes {
     /// Responds with the leader's address. It reports no leader until this member's node is
     /// registered, because clients start using a server as soon as it names a leader.
     private static void leader(ApiCall call) {
-        Member member = call.environment().member();
+        Member member = call.member();
         String node = call.environment().agentNode();
         call.lookUp(
                 () -> new RegistryView(member.store().keys(RegistryModule.NUMBER)).node(node) != null,
@@ -31,7 +31,7 @@ public final class StatusRoutes {
     }
 
     private static void leader(ApiCall call, boolean isReady) {
-        Member member = call.environment().member();
+        Member member = call.member();
         long leader = member.status().leaderId();
         String address = member.members().stream()
                 .filter(each -> isReady && each.id() == leader)
@@ -43,7 +43,7 @@ public final class StatusRoutes {
 
     private static void peers(ApiCall call) {
         var peers = JsonTrees.array();
-        call.environment().member().members().stream()
+        call.member().members().stream()
                 .filter(member -> !member.isLearner())
                 .map(StatusRoutes::address)
                 .forEach(peers::add);

@@ -81,9 +81,7 @@ public final class CoordinatorRegistration implements Controller {
             var leases = session.equals(SessionAttachment.NONE) ? List.of(lease) : List.of(lease, session.session());
             // Do not wait for the result: a lost renewal must not delay the next one.
             Background.logFailure(context.<List<Long>>call(reply -> member.keepAlive(leases, reply))
-                    .thenAccept(ttls -> {
-                        isRegistered &= !ttls.contains(0L) || lease != leases.getFirst();
-                    }));
+                    .thenAccept(ttls -> isRegistered &= !ttls.contains(0L) || lease != leases.getFirst()));
             return Controller.next(RENEWAL_MILLIS);
         }
         if (member.condition().warmth().state() == Warmth.State.WARMING_UP) {

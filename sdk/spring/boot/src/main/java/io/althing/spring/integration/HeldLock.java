@@ -10,7 +10,6 @@ import java.util.ConcurrentModificationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /// A lock that one thread holds, with its hold count and an optional time to live. The time to live
@@ -19,19 +18,18 @@ import org.jspecify.annotations.Nullable;
 final class HeldLock {
     private final Grant grant;
 
-    /// Guards the fields below against the timer of the time to live, which runs on another thread.
-    private final ReentrantLock lock = new ReentrantLock();
-
-    @GuardedBy("lock")
+    // This object's monitor guards the fields below against the timer of the time to live, which runs on another
+    // thread.
+    @GuardedBy("this")
     private int entries = 1;
 
-    @GuardedBy("lock")
+    @GuardedBy("this")
     private Duration ttl;
 
-    @GuardedBy("lock")
+    @GuardedBy("this")
     private long endNanos;
 
-    @GuardedBy("lock")
+    @GuardedBy("this")
     private boolean isExpired;
 
     /// Records a new hold.
@@ -50,46 +48,31 @@ final class HeldLock {
     /// Increments the hold count.
     ///
     /// @throws ConcurrentModificationException if the lock was lost
-    void enter() {
-        lock.lock();
-        try {
-            if (isExpired || !grant.isSafe()) {
-                throw lost(null);
-            }
-            entries++;
-        } finally {
-            lock.unlock();
+    synchronized void enter() {
+        if (isExpired || !grant.isSafe()) {
+            throw lost(null);
         }
+        entries++;
     }
 
     /// Decrements the hold count, and returns whether it has reached zero.
-    boolean leave() {
-        lock.lock();
-        try {
-            entries--;
-            return entries == 0;
-        } finally {
-            lock.unlock();
-        }
+    synchronized boolean leave() {
+        entries--;
+        return entries == 0;
     }
 
     /// Restarts the time to live.
     ///
     /// @param other the new time to live; null to keep the current one
-    void renew(@Nullable Duration other) {
-        lock.lock();
-        try {
-            if (isExpired || !grant.isSafe()) {
-                throw lost(null);
-            }
-            ttl = other == null ? ttl : other;
-            limit(ttl);
-        } finally {
-            lock.unlock();
+    synchronized void renew(@Nullable Duration other) {
+        if (isExpired || !grant.isSafe()) {
+            throw lost(null);
         }
+        ttl = other == null ? ttl : other;
+        limit(ttl);
     }
 
-    @GuardedBy("lock")
+    @GuardedBy("this")
     private void limit(Duration time) {
         if (time.isNegative()) {
             throw new IllegalArgumentException("the time to live must not be negative: " + time);
@@ -107,16 +90,11 @@ final class HeldLock {
 
     /// Releases the lock if its time to live is over. Each renewal starts a new timer, so an
     /// earlier timer has no effect.
-    private void expire() {
-        lock.lock();
-        try {
-            boolean isDue = !ttl.isZero() && endNanos - System.nanoTime() <= 0;
-            if (isDue && entries > 0 && !isExpired) {
-                isExpired = true;
-                grant.release();
-            }
-        } finally {
-            lock.unlock();
+    private synchronized void expire() {
+        boolean isDue = !ttl.isZero() && endNanos - System.nanoTime() <= 0;
+        if (isDue && entries > 0 && !isExpired) {
+            isExpired = true;
+            grant.release();
         }
     }
 
@@ -134,13 +112,8 @@ final class HeldLock {
         }
     }
 
-    private boolean isExpired() {
-        lock.lock();
-        try {
-            return isExpired;
-        } finally {
-            lock.unlock();
-        }
+    private synchronized boolean isExpired() {
+        return isExpired;
     }
 
     /// Returns the exception for a lost lock. Spring Integration's other registries use the same

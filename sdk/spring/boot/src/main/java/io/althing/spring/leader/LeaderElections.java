@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +31,7 @@ public final class LeaderElections implements SmartLifecycle {
     private final Consumer<Object> events;
 
     /// Guards all fields below. No code waits while it holds this lock.
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
 
     @GuardedBy("lock")
     private final Set<String> wanted = new TreeSet<>();
@@ -64,13 +63,10 @@ public final class LeaderElections implements SmartLifecycle {
     /// Makes this process a candidate in an election, once the application has started. Has no
     /// effect if it is one already.
     public void stand(String election) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             if (wanted.add(election) && isRunning) {
                 begin(election);
             }
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -121,24 +117,18 @@ public final class LeaderElections implements SmartLifecycle {
     }
 
     private Optional<Candidate> candidate(String election) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             return Optional.ofNullable(standing.get(election));
-        } finally {
-            lock.unlock();
         }
     }
 
     @Override
     public void start() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             if (!isRunning) {
                 isRunning = true;
                 wanted.forEach(this::begin);
             }
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -168,24 +158,18 @@ public final class LeaderElections implements SmartLifecycle {
     }
 
     private Iterable<Candidate> end() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             isRunning = false;
             standing.values().forEach(Candidate::stop);
             Iterable<Candidate> ended = Set.copyOf(standing.values());
             return ended;
-        } finally {
-            lock.unlock();
         }
     }
 
     @Override
     public boolean isRunning() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             return isRunning;
-        } finally {
-            lock.unlock();
         }
     }
 }
