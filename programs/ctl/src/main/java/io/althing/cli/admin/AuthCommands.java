@@ -4,7 +4,6 @@ import io.althing.cli.command.Argument;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommandGroup;
-import io.althing.cli.command.ConfirmOption;
 import io.althing.cli.command.Subcommand;
 import io.althing.cli.diagnostics.AnonymousAccess;
 import io.althing.cli.terminal.Json;
@@ -57,14 +56,13 @@ public final class AuthCommands {
     }
 
     private static final class Disable extends ClusterCommand {
-        private final ConfirmOption confirmOption = include(new ConfirmOption());
+        private final Confirmation confirmation = confirmation();
 
         @Override
         protected void execute(Althing althing) {
-            commonOptions.confirm(
+            confirmation.ask(
                     "disable authentication, so that every client that reaches the cluster has all permissions,"
-                            + " except for znodes whose ACL names only users of the cluster (digest:USER:*)",
-                    confirmOption.isConfirmed());
+                            + " except for znodes whose ACL names only users of the cluster (digest:USER:*)");
             long revision = althing.access().disable().await();
             commonOptions.print(
                     "Authentication Disabled", Json.of("enabled", false).with("revision", revision));

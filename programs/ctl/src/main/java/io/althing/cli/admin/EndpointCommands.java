@@ -63,14 +63,12 @@ public final class EndpointCommands {
         private void show(MemberQuery.Response<Long> response) {
             if (response.answer().isEmpty()) {
                 commonOptions.printNote(response.endpoint() + " is unhealthy: " + response.failure());
-            }
-            response.answer().ifPresent(nanos -> {
-                double millis = (double) nanos / TimeUnit.MILLISECONDS.toNanos(1);
+            } else if (!commonOptions.isStructured()) {
+                double millis = (double) response.answer().get() / TimeUnit.MILLISECONDS.toNanos(1);
                 String took = String.format(Locale.ROOT, "%.3f ms", millis);
-                if (!commonOptions.isStructured()) {
-                    commonOptions.print(response.endpoint() + " is healthy: a read took " + took);
-                }
-            });
+
+                commonOptions.print(response.endpoint() + " is healthy: a read took " + took);
+            }
             if (commonOptions.isStructured()) {
                 commonOptions.print(Json.of("endpoint", response.endpoint())
                         .with("health", response.answer().isPresent())

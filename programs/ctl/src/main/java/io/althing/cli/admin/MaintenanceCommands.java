@@ -3,7 +3,6 @@ package io.althing.cli.admin;
 import io.althing.cli.command.Argument;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.ClusterCommand;
-import io.althing.cli.command.ConfirmOption;
 import io.althing.cli.command.CtlCommand;
 import io.althing.cli.command.Subcommand;
 import io.althing.cli.terminal.DurationText;
@@ -50,7 +49,7 @@ public final class MaintenanceCommands {
         private final Argument<String> command = parameter("COMMAND", "as doctor names it", String.class);
         private final Argument<Boolean> ignoresAbsent =
                 flag("--ignore-absent", "skip it although some members do not respond");
-        private final ConfirmOption confirmOption = include(new ConfirmOption());
+        private final Confirmation confirmation = confirmation();
 
         @Override
         protected Althing connect() {
@@ -59,9 +58,7 @@ public final class MaintenanceCommands {
 
         @Override
         protected void execute(Althing althing) {
-            commonOptions.confirm(
-                    "lose the command " + command + " on all members, which cannot be undone",
-                    confirmOption.isConfirmed());
+            confirmation.ask("lose the command " + command + " on all members, which cannot be undone");
             Membership.Skipped skipped = althing.membership()
                     .skipCommand(command.get(), ignoresAbsent.get())
                     .await();
@@ -78,14 +75,12 @@ public final class MaintenanceCommands {
     }
 
     private static final class AcceptClockJump extends ClusterCommand {
-        private final ConfirmOption confirmOption = include(new ConfirmOption());
+        private final Confirmation confirmation = confirmation();
 
         @Override
         protected void execute(Althing althing) {
-            commonOptions.confirm(
-                    "deliver the messages and expire the keys whose date has come by the members' clocks,"
-                            + " which cannot be undone",
-                    confirmOption.isConfirmed());
+            confirmation.ask("deliver the messages and expire the keys whose date has come by the members' clocks,"
+                    + " which cannot be undone");
             long millis = althing.membership().acceptClockJump().await().toMillis();
             commonOptions.print(
                     millis == 0
@@ -99,7 +94,7 @@ public final class MaintenanceCommands {
     static final class Compact extends ClusterCommand {
         private final Argument<Long> revision = parameter("REVISION", "", long.class);
         final Argument<Boolean> isPhysical = flag("--physical", "wait until the member has removed the old values");
-        private final ConfirmOption confirmOption = include(new ConfirmOption());
+        private final Confirmation confirmation = confirmation();
 
         @Override
         public void declare(Arguments arguments) {
@@ -109,7 +104,7 @@ public final class MaintenanceCommands {
 
         @Override
         protected void execute(Althing althing) {
-            commonOptions.confirm("delete the history before revision " + revision, confirmOption.isConfirmed());
+            confirmation.ask("delete the history before revision " + revision);
             (isPhysical.get()
                             ? althing.kv().compactPhysically(revision.get())
                             : althing.kv().compact(revision.get()))

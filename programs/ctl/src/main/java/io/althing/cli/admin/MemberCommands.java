@@ -4,7 +4,6 @@ import io.althing.cli.command.Argument;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommandGroup;
-import io.althing.cli.command.ConfirmOption;
 import io.althing.cli.command.Subcommand;
 import io.althing.cli.terminal.Json;
 import io.althing.client.Althing;
@@ -88,14 +87,13 @@ public final class MemberCommands {
 
     private static final class Remove extends ClusterCommand {
         private final Argument<String> member = parameter("ID|NAME");
-        private final ConfirmOption confirmOption = include(new ConfirmOption());
+        private final Confirmation confirmation = confirmation();
 
         @Override
         protected void execute(Althing althing) {
             ClusterMember meant = find(althing, member.get());
             String id = Long.toHexString(meant.id());
-            commonOptions.confirm(
-                    "remove the member " + id + " (" + name(meant) + ") permanently", confirmOption.isConfirmed());
+            confirmation.ask("remove the member " + id + " (" + name(meant) + ") permanently");
             int left = althing.membership().remove(meant.id()).await().size();
             commonOptions.print(
                     "member " + id + " is removed; " + left + " are left",

@@ -2,7 +2,6 @@ package io.althing.cli.admin;
 
 import io.althing.cli.command.Argument;
 import io.althing.cli.command.ClusterCommand;
-import io.althing.cli.command.ConfirmOption;
 import io.althing.client.Althing;
 import io.althing.client.admin.Access;
 import io.althing.client.rpc.Answer;
@@ -18,7 +17,7 @@ final class NameCommands {
         private final String noun;
         private final BiFunction<Access, String, Answer<Long>> deletion;
         private final Argument<String> name = parameter("NAME");
-        private final ConfirmOption confirmOption = include(new ConfirmOption());
+        private final Confirmation confirmation = confirmation();
 
         /// Creates the command.
         ///
@@ -30,7 +29,7 @@ final class NameCommands {
 
         @Override
         protected void execute(Althing althing) {
-            commonOptions.confirm("delete the " + noun + " " + name, confirmOption.isConfirmed());
+            confirmation.ask("delete the " + noun + " " + name);
             deletion.apply(althing.access(), name.get()).await();
             String label = Character.toUpperCase(noun.charAt(0)) + noun.substring(1);
             commonOptions.print(label + " " + name + " deleted", noun, name.get());

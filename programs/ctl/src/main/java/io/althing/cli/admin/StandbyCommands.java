@@ -4,7 +4,6 @@ import io.althing.cli.command.Argument;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommandGroup;
-import io.althing.cli.command.ConfirmOption;
 import io.althing.cli.command.Subcommand;
 import io.althing.cli.terminal.ByteSize;
 import io.althing.cli.terminal.EscapedText;
@@ -123,11 +122,7 @@ public final class StandbyCommands {
 
     /// A command that changes the role of the cluster after a confirmation.
     private abstract static class RoleChange extends SiteCommand {
-        private final ConfirmOption confirmOption = include(new ConfirmOption());
-
-        void confirm(String what) {
-            commonOptions.confirm(what, confirmOption.isConfirmed());
-        }
+        final Confirmation confirmation = confirmation();
 
         /// Returns the status of a cluster that can be promoted.
         static Standbys.Status promotable(Althing althing) {
@@ -156,8 +151,8 @@ public final class StandbyCommands {
     private static final class Switch extends RoleChange {
         @Override
         protected void execute(Althing althing) {
-            confirm("stop all writes at " + String.join(",", promotable(althing).primaryUrls())
-                    + ", and make this cluster the primary");
+            confirmation.ask("stop all writes at "
+                    + String.join(",", promotable(althing).primaryUrls()) + ", and make this cluster the primary");
             show(althing.standbys().switchOver().await());
         }
     }
@@ -180,7 +175,8 @@ public final class StandbyCommands {
                     .ifPresent(
                             problem -> commonOptions.printNote("this standby reports: " + EscapedText.line(problem)));
             Optional<Instant> completeUntil = status.progress().flatMap(Standbys.Progress::completeUntil);
-            confirm("make this cluster the primary, and risk losing " + lostWrites(completeUntil, status.revision()));
+            confirmation.ask(
+                    "make this cluster the primary, and risk losing " + lostWrites(completeUntil, status.revision()));
             Duration wait =
                     !lockWaitSeconds.isPresent() ? status.lockWait() : Duration.ofSeconds(lockWaitSeconds.get());
             if (wait.isPositive()) {
@@ -199,8 +195,9 @@ public final class StandbyCommands {
                 throw CommandFailure.failed(
                         "this member does not know what to follow: restart all members with --standby-of first");
             }
-            confirm("replace all data of cluster " + status.cluster() + ", which is at revision " + status.revision()
-                    + ", by a copy of " + status.source() + "; the members keep the old data for 7 days");
+            confirmation.ask(
+                    "replace all data of cluster " + status.cluster() + ", which is at revision " + status.revision()
+                            + ", by a copy of " + status.source() + "; the members keep the old data for 7 days");
             althing.standbys().rejoin().await();
             commonOptions.print(
                     "this cluster is a standby of " + status.source()

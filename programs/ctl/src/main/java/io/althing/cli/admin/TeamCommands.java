@@ -4,7 +4,6 @@ import io.althing.cli.command.Argument;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandGroup;
-import io.althing.cli.command.ConfirmOption;
 import io.althing.cli.command.Subcommand;
 import io.althing.cli.diagnostics.UsageCommand;
 import io.althing.cli.terminal.EscapedText;
@@ -112,11 +111,11 @@ public final class TeamCommands {
     }
 
     private static final class Delete extends OfTeam {
-        private final ConfirmOption confirmOption = include(new ConfirmOption());
+        private final Confirmation confirmation = confirmation();
 
         @Override
         protected void execute(Althing althing) {
-            commonOptions.confirm("delete the team " + name + " with its users", confirmOption.isConfirmed());
+            confirmation.ask("delete the team " + name + " with its users");
             althing.teams().delete(name.get()).await();
             commonOptions.print("Team " + name + " deleted; its data stays", "team", name.get());
         }

@@ -1,12 +1,11 @@
 package io.althing.cli.admin;
 
 import io.althing.cli.command.Argument;
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.ArgumentGroup;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommandGroup;
 import io.althing.cli.command.CommonOptions;
-import io.althing.cli.command.HasArguments;
 import io.althing.cli.command.Subcommand;
 import io.althing.cli.terminal.Json;
 import io.althing.client.Althing;
@@ -37,24 +36,12 @@ public final class UserCommands {
     }
 
     /// Reads a new password from the terminal or from standard input.
-    private static final class NewPassword implements HasArguments {
-        private boolean isInteractive;
-
-        @Override
-        public void declare(Arguments arguments) {
-            arguments
-                    .flag(
-                            "--interactive",
-                            "ask for the password; =false reads it from standard input",
-                            value -> isInteractive = value)
-                    .paramLabel("true|false")
-                    .arity("0..1")
-                    .defaultValue("true")
-                    .fallbackValue("true");
-        }
+    private static final class NewPassword extends ArgumentGroup {
+        private final Argument<Boolean> isInteractive =
+                flagWithValue("--interactive", "ask for the password; =false reads it from standard input", true);
 
         String of(CommonOptions commonOptions, String user) throws IOException {
-            if (!isInteractive) {
+            if (!isInteractive.get()) {
                 String line = new BufferedReader(
                                 new InputStreamReader(commonOptions.terminal().in(), StandardCharsets.UTF_8))
                         .readLine();

@@ -37,12 +37,13 @@ public abstract class ArgumentGroup implements HasArguments {
     }
 
     /// Declares a flag that also accepts `=true` and `=false`, as the flags of `etcdctl` do.
-    protected final Argument<Boolean> flagWithValue(String names, String help) {
+    protected final Argument<Boolean> flagWithValue(String names, String help, boolean usual) {
         return add(
-                false,
+                usual,
                 (all, set) -> all.flag(names, help, set)
                         .paramLabel("true|false")
                         .arity("0..1")
+                        .defaultValue(String.valueOf(usual))
                         .fallbackValue("true"));
     }
 

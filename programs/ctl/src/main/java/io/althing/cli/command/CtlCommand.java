@@ -19,6 +19,17 @@ public abstract class CtlCommand extends ArgumentGroup implements Callable<Integ
     /// Lets a base class declare arguments that come before the fields of its subclasses.
     protected void declareFirst(Arguments arguments) {}
 
+    /// Declares `--yes`, for a command that asks before it destroys something.
+    protected final Confirmation confirmation() {
+        ConfirmOption option = include(new ConfirmOption());
+        return what -> commonOptions.confirm(what, option.isConfirmed());
+    }
+
+    protected interface Confirmation {
+        /// Throws unless the user confirms an action, such as "delete the topic orders".
+        void ask(String what);
+    }
+
     protected final <T> Listing<T> listing(Collection<T> items) {
         return new Listing<>(commonOptions, items.iterator());
     }

@@ -2,7 +2,6 @@ package io.althing.cli.config;
 
 import io.althing.cli.command.Argument;
 import io.althing.cli.command.CommandFailure;
-import io.althing.cli.command.ConfirmOption;
 import io.althing.cli.terminal.Json;
 import io.althing.client.Althing;
 import io.althing.client.config.ConfigAdmin.Release;
@@ -93,11 +92,11 @@ final class ReleaseCommands {
 
     static final class Remove extends NamespaceCommand {
         private final Argument<String> reason = option("--reason", "TEXT", "shown in the history");
-        private final ConfirmOption confirmOption = include(new ConfirmOption());
+        private final Confirmation confirmation = confirmation();
 
         @Override
         protected void execute(Althing althing) {
-            commonOptions.confirm("remove the configuration " + name(), confirmOption.isConfirmed());
+            confirmation.ask("remove the configuration " + name());
             reportChange(
                     "removed",
                     althing.configAdmin().remove(name(), reason.get()).await());

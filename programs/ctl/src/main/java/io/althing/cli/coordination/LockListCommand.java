@@ -34,7 +34,7 @@ final class LockListCommand extends ClusterCommand {
                         "only this kind; can be repeated",
                         ResourceKind.class,
                         value -> kinds = value)
-                .completionCandidates(new ResourceKindOption.Words());
+                .completionCandidates(ResourceKindOption.WORDS);
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.althing.cli.coordination;
 import io.althing.cli.command.Argument;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
-import io.althing.cli.command.ConfirmOption;
 import io.althing.cli.command.LeaseId;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
@@ -20,7 +19,7 @@ final class LockReleaseCommand extends ClusterCommand {
     private final Argument<Boolean> isForced = flag("--force", "required, because the holder may still be working");
     private final Argument<String> session = option("--session", "ID", "session of the holder, if there are several");
     private final ResourceKindOption of = include(new ResourceKindOption());
-    private final ConfirmOption confirmOption = include(new ConfirmOption());
+    private final Confirmation confirmation = confirmation();
 
     @Override
     protected void execute(Althing althing) {
@@ -39,11 +38,9 @@ final class LockReleaseCommand extends ClusterCommand {
         HeldResource.Holder holder = holder(found, session.get().isEmpty() ? 0 : LeaseId.read(session.get()));
         String from = "session " + LeaseId.show(holder.session())
                 + (holder.label().isEmpty() ? "" : " (" + EscapedText.cell(holder.label()) + ")");
-        commonOptions.confirm(
-                "release the " + Json.word(of.kind()) + " " + EscapedText.cell(name.get()) + " of"
-                        + " " + from + " by force"
-                        + ", token " + holder.token() + ", which learns of it only with its next heartbeat",
-                confirmOption.isConfirmed());
+        confirmation.ask("release the " + Json.word(of.kind()) + " " + EscapedText.cell(name.get()) + " of"
+                + " " + from + " by force"
+                + ", token " + holder.token() + ", which learns of it only with its next heartbeat");
         try {
             long revision = althing.coordinationAdmin()
                     .forceRelease(of.kind(), name.get(), holder)

@@ -3,7 +3,6 @@ package io.althing.cli.coordination;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.HasArguments;
 import io.althing.client.admin.ResourceKind;
-import java.util.Iterator;
 import java.util.List;
 
 /// The option `--kind`, which says whether a name refers to a lock, a semaphore, an election or a
@@ -12,12 +11,7 @@ final class ResourceKindOption implements HasArguments {
     static final String LABEL = "lock|semaphore|election|barrier";
 
     /// The values of the option, for shell completion.
-    static final class Words implements Iterable<String> {
-        @Override
-        public Iterator<String> iterator() {
-            return List.of(LABEL.split("\\|")).iterator();
-        }
-    }
+    static final List<String> WORDS = List.of(LABEL.split("\\|"));
 
     private ResourceKind kind = ResourceKind.LOCK;
 
@@ -30,7 +24,7 @@ final class ResourceKindOption implements HasArguments {
                         "kind of the named resource; a lock by default",
                         ResourceKind.class,
                         value -> kind = value)
-                .completionCandidates(new Words());
+                .completionCandidates(WORDS);
     }
 
     ResourceKind kind() {

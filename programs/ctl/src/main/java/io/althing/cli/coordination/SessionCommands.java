@@ -4,7 +4,6 @@ import io.althing.cli.command.Argument;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommandGroup;
-import io.althing.cli.command.ConfirmOption;
 import io.althing.cli.command.LeaseId;
 import io.althing.cli.command.Subcommand;
 import io.althing.cli.terminal.EscapedText;
@@ -100,7 +99,7 @@ public final class SessionCommands {
         private static final int CLAIMS_NAMED = 10;
 
         private final Argument<String> id = parameter("ID");
-        private final ConfirmOption confirmOption = include(new ConfirmOption());
+        private final Confirmation confirmation = confirmation();
 
         @Override
         protected void execute(Althing althing) {
@@ -119,10 +118,8 @@ public final class SessionCommands {
                     + (session.label().isEmpty() ? "" : " (" + EscapedText.cell(session.label()) + ")");
             String holds =
                     session.holds().isEmpty() ? "nothing" : EscapedText.line(words(session.holds(), CLAIMS_NAMED));
-            commonOptions.confirm(
-                    "end the session " + name + ", which holds " + holds
-                            + " and whose client learns of it only with its next heartbeat",
-                    confirmOption.isConfirmed());
+            confirmation.ask("end the session " + name + ", which holds " + holds
+                    + " and whose client learns of it only with its next heartbeat");
             althing.coordinationAdmin().endSession(wanted).await();
             commonOptions.print("ended session " + name + ", which held " + holds, "session", LeaseId.show(wanted));
         }

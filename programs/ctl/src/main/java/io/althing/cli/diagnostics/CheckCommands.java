@@ -65,10 +65,10 @@ public final class CheckCommands {
                 "prefix of the written keys; /etcdctl-check-perf/ by default. They are deleted afterwards",
                 "/etcdctl-check-perf/");
         private final Argument<Integer> seconds = option("--seconds", "N", "duration; 60 by default", 60);
-        private final Argument<Boolean> isCompacted =
-                flagWithValue("--auto-compact", "compact afterwards; this also deletes the history of other keys");
+        private final Argument<Boolean> isCompacted = flagWithValue(
+                "--auto-compact", "compact afterwards; this also deletes the history of other keys", false);
         private final Argument<Boolean> isDefragmented =
-                flagWithValue("--auto-defrag", "defragment all members afterwards");
+                flagWithValue("--auto-defrag", "defragment all members afterwards", false);
         private boolean isPassed;
 
         @Override

@@ -3,12 +3,10 @@ package io.althing.cli.messaging;
 import static io.althing.cli.messaging.OptionRanges.atLeast;
 
 import io.althing.cli.command.Argument;
-import io.althing.cli.command.Arguments;
+import io.althing.cli.command.ArgumentGroup;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommandGroup;
-import io.althing.cli.command.ConfirmOption;
-import io.althing.cli.command.HasArguments;
 import io.althing.cli.command.Subcommand;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.InstantFormat;
@@ -86,14 +84,12 @@ public final class GroupCommands {
 
     static final class Delete extends ClusterCommand {
         private final Argument<String> name = parameter("NAME");
-        private final ConfirmOption confirmOption = include(new ConfirmOption());
+        private final Confirmation confirmation = confirmation();
 
         @Override
         protected void execute(Althing althing) {
-            commonOptions.confirm(
-                    "delete the consumer group " + EscapedText.cell(name.get())
-                            + ": a consumer that still runs creates it again, and gets all messages again",
-                    confirmOption.isConfirmed());
+            confirmation.ask("delete the consumer group " + EscapedText.cell(name.get())
+                    + ": a consumer that still runs creates it again, and gets all messages again");
             long revision = althing.messagingAdmin().deleteGroup(name.get()).await();
             commonOptions.print("consumer group " + EscapedText.cell(name.get()) + " is deleted", "revision", revision);
         }
@@ -104,7 +100,7 @@ public final class GroupCommands {
         private final Argument<String> topic = parameter("TOPIC");
         private final Argument<String> to =
                 requiredOption("--to", "TIME", "first, last, 15m, 2h, 3d, or a date such as 2026-01-31T08:00");
-        private final ConfirmOption confirmOption = include(new ConfirmOption());
+        private final Confirmation confirmation = confirmation();
 
         @Override
         protected void execute(Althing althing) {
@@ -116,8 +112,7 @@ public final class GroupCommands {
             String where = time == null
                     ? "after the last message"
                     : time.isAfter(Instant.EPOCH) ? "at " + InstantFormat.of(time) : "at the oldest message";
-            commonOptions.confirm(
-                    "let " + EscapedText.cell(group.get()) + " continue " + where, confirmOption.isConfirmed());
+            confirmation.ask("let " + EscapedText.cell(group.get()) + " continue " + where);
             long revision = althing.messagingAdmin()
                     .seek(topic.get(), group.get(), time)
                     .await();
@@ -135,22 +130,17 @@ public final class GroupCommands {
     }
 
     /// The option `--offset`, which selects dead letters.
-    private static final class Selection implements HasArguments {
-        private List<Long> offsets = List.of();
+    private static final class Selection extends ArgumentGroup {
+        private final Argument<List<Long>> given =
+                repeatedOption("--offset", "N", "only this offset in GROUP.dead-letters; can be repeated", Long.class);
 
-        @Override
-        public void declare(Arguments arguments) {
-            arguments.list(
-                    "--offset",
-                    "N",
-                    "only this offset in GROUP.dead-letters; can be repeated",
-                    Long.class,
-                    value -> offsets = value.stream().distinct().toList());
+        List<Long> offsets() {
+            return given.get().stream().distinct().toList();
         }
 
         void requireAllFound(int count) {
-            if (count < offsets.size()) {
-                throw CommandFailure.failed((offsets.size() - count)
+            if (count < offsets().size()) {
+                throw CommandFailure.failed((offsets().size() - count)
                         + " of the offsets have no dead letter: `topic read GROUP.dead-letters` shows the offsets");
             }
         }
@@ -164,9 +154,9 @@ public final class GroupCommands {
         @Override
         protected void execute(Althing althing) {
             var admin = althing.messagingAdmin();
-            int count = (selection.offsets.isEmpty()
+            int count = (selection.offsets().isEmpty()
                             ? admin.replayDeadLetters(topic.get(), group.get())
-                            : admin.replayDeadLetters(topic.get(), group.get(), selection.offsets))
+                            : admin.replayDeadLetters(topic.get(), group.get(), selection.offsets()))
                     .await();
             commonOptions.print(count + " messages are delivered again", "count", count);
             selection.requireAllFound(count);
@@ -177,23 +167,21 @@ public final class GroupCommands {
         private final Argument<String> group = parameter("GROUP");
         private final Selection selection = include(new Selection());
         private final Argument<Long> before = option("--before", "N", "all dead letters before this offset", 0L);
-        private final ConfirmOption confirmOption = include(new ConfirmOption());
+        private final Confirmation confirmation = confirmation();
 
         @Override
         protected void execute(Althing althing) {
-            if (selection.offsets.isEmpty() == (before.get() <= 0)) {
+            if (selection.offsets().isEmpty() == (before.get() <= 0)) {
                 throw CommandFailure.misused("select dead letters with either --offset or --before");
             }
-            commonOptions.confirm(
-                    "delete these dead letters of " + EscapedText.cell(group.get()) + " for good",
-                    confirmOption.isConfirmed());
+            confirmation.ask("delete these dead letters of " + EscapedText.cell(group.get()) + " for good");
             var admin = althing.messagingAdmin();
-            int count = selection.offsets.isEmpty()
+            int count = selection.offsets().isEmpty()
                     ? IntStream.generate(() -> admin.discardDeadLettersBefore(group.get(), before.get())
                                     .await())
                             .takeWhile(each -> each > 0)
                             .sum()
-                    : admin.discardDeadLetters(group.get(), selection.offsets).await();
+                    : admin.discardDeadLetters(group.get(), selection.offsets()).await();
             commonOptions.print(count + " dead letters are discarded", "count", count);
             selection.requireAllFound(count);
         }

@@ -5,7 +5,6 @@ import static io.althing.cli.messaging.OptionRanges.atLeast;
 import io.althing.cli.command.Argument;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
-import io.althing.cli.command.ConfirmOption;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.client.Althing;
 import java.time.Duration;
@@ -16,7 +15,7 @@ final class RetentionCommand extends ClusterCommand {
     private final Argument<String> name = parameter("NAME");
     private final Argument<Long> hours = option("--hours", "N", "most hours; unchanged by default", Long.class);
     private final Argument<Long> mib = option("--mib", "N", "most MiB; unchanged by default", Long.class);
-    private final ConfirmOption confirmOption = include(new ConfirmOption());
+    private final Confirmation confirmation = confirmation();
 
     @Override
     protected void execute(Althing althing) {
@@ -30,9 +29,7 @@ final class RetentionCommand extends ClusterCommand {
         if (mib.isPresent()) {
             settings = settings.retentionBytes(atLeast(1, "--mib", mib.get()) << 20);
         }
-        commonOptions.confirm(
-                "delete the messages of " + EscapedText.cell(name.get()) + " beyond the new retention",
-                confirmOption.isConfirmed());
+        confirmation.ask("delete the messages of " + EscapedText.cell(name.get()) + " beyond the new retention");
         long revision = althing.messagingAdmin().save(settings).await();
         commonOptions.print("topic " + EscapedText.cell(name.get()) + " has the new retention", "revision", revision);
     }

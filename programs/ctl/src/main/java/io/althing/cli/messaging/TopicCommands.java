@@ -7,7 +7,6 @@ import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommandGroup;
 import io.althing.cli.command.CommonOptions;
-import io.althing.cli.command.ConfirmOption;
 import io.althing.cli.command.Subcommand;
 import io.althing.cli.terminal.ByteSize;
 import io.althing.cli.terminal.EscapedText;
@@ -139,13 +138,11 @@ public final class TopicCommands {
 
     static final class Delete extends ClusterCommand {
         private final Argument<String> name = parameter("NAME");
-        private final ConfirmOption confirmOption = include(new ConfirmOption());
+        private final Confirmation confirmation = confirmation();
 
         @Override
         protected void execute(Althing althing) {
-            commonOptions.confirm(
-                    "delete the topic " + EscapedText.cell(name.get()) + " with all its messages",
-                    confirmOption.isConfirmed());
+            confirmation.ask("delete the topic " + EscapedText.cell(name.get()) + " with all its messages");
             long revision = althing.messagingAdmin().deleteTopic(name.get()).await();
             commonOptions.print("topic " + EscapedText.cell(name.get()) + " is deleted", "revision", revision);
         }

@@ -3,7 +3,6 @@ package io.althing.cli.services;
 import io.althing.cli.command.Argument;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
-import io.althing.cli.command.ConfirmOption;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
 import io.althing.client.Althing;
@@ -101,14 +100,12 @@ final class InstanceCommands {
 
     @SuppressWarnings("ExposedPrivateType") // Only picocli uses the supertype.
     static final class Deregister extends InstanceCommand {
-        private final ConfirmOption confirmOption = include(new ConfirmOption());
+        private final Confirmation confirmation = confirmation();
 
         @Override
         void execute(Althing althing, ServiceInstance instance) {
             String name = EscapedText.cell(instance.id()) + " of " + EscapedText.cell(instance.service());
-            commonOptions.confirm(
-                    "remove the instance " + name + ", which is " + Json.word(instance.state()),
-                    confirmOption.isConfirmed());
+            confirmation.ask("remove the instance " + name + ", which is " + Json.word(instance.state()));
             althing.serviceAdmin().deregister(instance).await();
             report("removed " + name, instance, "removed", true);
         }

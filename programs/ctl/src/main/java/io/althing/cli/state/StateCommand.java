@@ -2,7 +2,6 @@ package io.althing.cli.state;
 
 import io.althing.cli.command.Argument;
 import io.althing.cli.command.ClusterCommand;
-import io.althing.cli.command.ConfirmOption;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.client.kv.Bytes;
 
@@ -17,10 +16,10 @@ abstract class StateCommand extends ClusterCommand {
 
     /// A `state` command that asks for confirmation before it acts.
     abstract static class Confirmed extends StateCommand {
-        private final ConfirmOption confirmOption = include(new ConfirmOption());
+        private final Confirmation confirmation = confirmation();
 
         void confirm(String what) {
-            commonOptions.confirm(what, confirmOption.isConfirmed());
+            confirmation.ask(what);
         }
     }
 }

@@ -2,7 +2,6 @@ package io.althing.cli.transaction;
 
 import io.althing.cli.command.Argument;
 import io.althing.cli.command.ClusterCommand;
-import io.althing.cli.command.ConfirmOption;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.client.Althing;
 
@@ -27,14 +26,12 @@ final class ManualCommands {
         private final Argument<String> id = parameter("ID");
         private final Argument<String> branch = parameter("BRANCH");
         private final Argument<String> reason = requiredOption("--reason", "TEXT", "what you have done");
-        private final ConfirmOption confirmOption = include(new ConfirmOption());
+        private final Confirmation confirmation = confirmation();
 
         @Override
         protected void execute(Althing althing) {
-            commonOptions.confirm(
-                    "take the branch " + EscapedText.cell(branch.get()) + " of " + EscapedText.cell(id.get())
-                            + " as finished, without another call to its participant (`tx show` shows its input)",
-                    confirmOption.isConfirmed());
+            confirmation.ask("take the branch " + EscapedText.cell(branch.get()) + " of " + EscapedText.cell(id.get())
+                    + " as finished, without another call to its participant (`tx show` shows its input)");
             long revision = althing.transactionAdmin()
                     .resolve(id.get(), branch.get(), reason.get())
                     .await();
@@ -46,7 +43,7 @@ final class ManualCommands {
         private final boolean isCommit;
         private final Argument<String> id = parameter("ID");
         private final Argument<String> reason = requiredOption("--reason", "TEXT", "for the audit log");
-        private final ConfirmOption confirmOption = include(new ConfirmOption());
+        private final Confirmation confirmation = confirmation();
 
         Decision(boolean isCommit) {
             this.isCommit = isCommit;
@@ -55,8 +52,7 @@ final class ManualCommands {
         @Override
         protected void execute(Althing althing) {
             String action = isCommit ? "commit" : "roll back";
-            commonOptions.confirm(
-                    action + " " + EscapedText.cell(id.get()) + ", for good", confirmOption.isConfirmed());
+            confirmation.ask(action + " " + EscapedText.cell(id.get()) + ", for good");
             long revision = althing.transactionAdmin()
                     .decide(id.get(), isCommit, reason.get())
                     .await();

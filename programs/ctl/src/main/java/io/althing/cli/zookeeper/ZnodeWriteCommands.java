@@ -4,7 +4,6 @@ import io.althing.cli.command.Argument;
 import io.althing.cli.command.ArgumentGroup;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
-import io.althing.cli.command.ConfirmOption;
 import io.althing.client.Althing;
 import io.althing.client.admin.Znode;
 import io.althing.client.admin.Znodes;
@@ -83,7 +82,7 @@ final class ZnodeWriteCommands {
 
     static final class Rmr extends ClusterCommand {
         private final Argument<String> path = parameter(ZooKeeperCommands.PATH);
-        private final ConfirmOption confirmOption = include(new ConfirmOption());
+        private final Confirmation confirmation = confirmation();
 
         @Override
         protected void execute(Althing althing) {
@@ -93,8 +92,7 @@ final class ZnodeWriteCommands {
             Znode top = althing.znodes().get(path.get()).await();
             List<String> found = new ArrayList<>();
             addChildrenFirst(althing, top, found);
-            commonOptions.confirm(
-                    "delete " + path + " with " + (found.size() - 1) + " nodes below it", confirmOption.isConfirmed());
+            confirmation.ask("delete " + path + " with " + (found.size() - 1) + " nodes below it");
             for (int i = 0; i < found.size(); i += BATCH) {
                 List<String> batch = found.subList(i, Math.min(i + BATCH, found.size()));
                 althing.znodes().delete(batch, Znodes.ANY_VERSION).await();

@@ -88,11 +88,8 @@ public final class Maintenance {
     /// @param atMost the timeout of the request
     public Answer<Boolean> defragment(Duration atMost) {
         return rpc.waiting(atMost)
-                .call(
-                        MaintenanceGrpc.getDefragmentMethod(),
-                        DefragmentRequest.getDefaultInstance(),
-                        RetryMode.DEDUPLICATED,
-                        answer -> true);
+                .idempotent(
+                        MaintenanceGrpc.getDefragmentMethod(), DefragmentRequest.getDefaultInstance(), answer -> true);
     }
 
     /// Computes a hash of the member's keys, so that the data of members can be compared.

@@ -19,7 +19,6 @@ import io.althing.api.v1.ZnodesGrpc;
 import io.althing.client.kv.Bytes;
 import io.althing.client.rpc.Answer;
 import io.althing.client.rpc.Pages;
-import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import java.time.Duration;
 import java.util.List;
@@ -146,11 +145,7 @@ public final class Znodes {
     /// @return the number of deleted nodes; call this method again until it returns 0
     public Answer<Integer> beginImport(String source) {
         var request = BeginZnodeImportRequest.newBuilder().setSource(source);
-        return rpc.call(
-                ZnodesGrpc.getBeginImportMethod(),
-                request.build(),
-                RetryMode.DEDUPLICATED,
-                answer -> answer.getDeleted());
+        return rpc.idempotent(ZnodesGrpc.getBeginImportMethod(), request.build(), answer -> answer.getDeleted());
     }
 
     /// Imports nodes from a ZooKeeper ensemble with their metadata, and overwrites existing nodes.
@@ -162,7 +157,7 @@ public final class Znodes {
                 .addAllNodes(nodes.stream().map(NODE_MESSAGE).toList())
                 .addAllDeleted(deleted)
                 .build();
-        return rpc.call(ZnodesGrpc.getImportNodesMethod(), request, RetryMode.DEDUPLICATED, answer -> answer.getZxid());
+        return rpc.idempotent(ZnodesGrpc.getImportNodesMethod(), request, answer -> answer.getZxid());
     }
 
     /// Returns the sessions of ZooKeeper's clients. Pages are read as for [#children].

@@ -26,7 +26,6 @@ import io.althing.api.v1.RollbackConfigRequest;
 import io.althing.api.v1.RolledBackConfig;
 import io.althing.api.v1.StartCanaryRequest;
 import io.althing.client.rpc.Answer;
-import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import io.grpc.MethodDescriptor;
 import java.security.SecureRandom;
@@ -223,7 +222,7 @@ public final class ConfigAdmin {
     }
 
     private <Q extends Message> Answer<Long> change(MethodDescriptor<Q, ConfigChangeResponse> method, Q request) {
-        return rpc.atLeader().call(method, request, RetryMode.DEDUPLICATED, ConfigChangeResponse::getRevision);
+        return rpc.atLeader().idempotent(method, request, ConfigChangeResponse::getRevision);
     }
 
     /// Releases the file of an earlier release again.

@@ -8,7 +8,6 @@ import io.althing.api.v1.ReviewDraftRequest;
 import io.althing.api.v1.SaveDraftRequest;
 import io.althing.api.v1.SaveDraftResponse;
 import io.althing.client.rpc.Answer;
-import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import java.time.Instant;
 import java.util.List;
@@ -101,7 +100,7 @@ public final class ConfigDrafts {
                 .setReason(reason)
                 .setRequest(ConfigAdmin.newNumber())
                 .build();
-        return rpc.call(ConfigsGrpc.getSaveDraftMethod(), request, RetryMode.DEDUPLICATED, SAVED);
+        return rpc.idempotent(ConfigsGrpc.getSaveDraftMethod(), request, SAVED);
     }
 
     /// Approves or rejects a draft. The authors of a draft cannot review it.
@@ -113,8 +112,7 @@ public final class ConfigDrafts {
                 .setComment(comment)
                 .setRequest(ConfigAdmin.newNumber())
                 .build();
-        return rpc.call(
-                ConfigsGrpc.getReviewDraftMethod(), request, RetryMode.DEDUPLICATED, answer -> answer.getRevision());
+        return rpc.idempotent(ConfigsGrpc.getReviewDraftMethod(), request, answer -> answer.getRevision());
     }
 
     /// Releases a draft to all clients, now or at a later time.
@@ -128,8 +126,7 @@ public final class ConfigDrafts {
                 .setReason(reason)
                 .setRequest(ConfigAdmin.newNumber())
                 .build();
-        return rpc.call(
-                ConfigsGrpc.getReleaseDraftMethod(), request, RetryMode.DEDUPLICATED, answer -> answer.getRevision());
+        return rpc.idempotent(ConfigsGrpc.getReleaseDraftMethod(), request, answer -> answer.getRevision());
     }
 
     /// Deletes a draft without releasing it.
@@ -141,7 +138,6 @@ public final class ConfigDrafts {
                 .setDraft(draft)
                 .setRequest(ConfigAdmin.newNumber())
                 .build();
-        return rpc.call(
-                ConfigsGrpc.getDeleteDraftMethod(), request, RetryMode.DEDUPLICATED, answer -> answer.getRevision());
+        return rpc.idempotent(ConfigsGrpc.getDeleteDraftMethod(), request, answer -> answer.getRevision());
     }
 }

@@ -9,7 +9,6 @@ import io.althing.client.error.AlthingException;
 import io.althing.client.error.InvalidRequestException;
 import io.althing.client.lease.Lease;
 import io.althing.client.lease.Leases;
-import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -93,10 +92,9 @@ final class ConfigReports {
         if (held == null) {
             leases.grant(TTL).directly(this::granted);
         } else if (report != null) {
-            rpc.call(
+            rpc.idempotent(
                             ConfigsGrpc.getReportMethod(),
                             report.toBuilder().setLease(held.id()).build(),
-                            RetryMode.DEDUPLICATED,
                             answer -> true)
                     .directly((answer, failure) -> sent(name, failure));
         }

@@ -6,7 +6,6 @@ import io.althing.api.v1.LocksGrpc;
 import io.althing.api.v1.Resource;
 import io.althing.client.error.NotHeldException;
 import io.althing.client.error.SessionLostException;
-import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -50,15 +49,14 @@ final class ClaimCancellation {
         if (session.isOver() || rpc.isClosed()) {
             return;
         }
-        rpc.call(LocksGrpc.getCancelMethod(), request, RetryMode.DEDUPLICATED, answer -> answer)
-                .directly((answer, failure) -> {
-                    if (failure instanceof SessionLostException) {
-                        session.lose();
-                    } else if (failure != null && !(failure instanceof NotHeldException)) {
-                        rpc.after(PAUSE_NANOS, () -> send(isSecond));
-                    } else if (failure == null && !isSecond) {
-                        rpc.after(LATE_NANOS, () -> send(true));
-                    }
-                });
+        rpc.idempotent(LocksGrpc.getCancelMethod(), request, answer -> answer).directly((answer, failure) -> {
+            if (failure instanceof SessionLostException) {
+                session.lose();
+            } else if (failure != null && !(failure instanceof NotHeldException)) {
+                rpc.after(PAUSE_NANOS, () -> send(isSecond));
+            } else if (failure == null && !isSecond) {
+                rpc.after(LATE_NANOS, () -> send(true));
+            }
+        });
     }
 }

@@ -4,7 +4,6 @@ import io.althing.api.v1.LocksGrpc;
 import io.althing.api.v1.ResizeRequest;
 import io.althing.api.v1.ResourceKind;
 import io.althing.client.rpc.Answer;
-import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import java.time.Duration;
 import java.util.Optional;
@@ -61,7 +60,7 @@ public final class DistributedSemaphore {
                 .setSemaphore(name)
                 .setPermits(permits)
                 .build();
-        return rpc.call(LocksGrpc.getResizeMethod(), request, RetryMode.DEDUPLICATED, answer -> answer.getRevision());
+        return rpc.idempotent(LocksGrpc.getResizeMethod(), request, answer -> answer.getRevision());
     }
 
     static Claim claim(String name, int permits, int initially) {

@@ -393,7 +393,7 @@ public final class Grant implements AutoCloseable {
                 .setElection(election)
                 .setValue(value.toByteString())
                 .build();
-        return rpc.call(LocksGrpc.getProclaimMethod(), request, RetryMode.DEDUPLICATED, answer -> answer.getRevision());
+        return rpc.idempotent(LocksGrpc.getProclaimMethod(), request, answer -> answer.getRevision());
     }
 
     @Override

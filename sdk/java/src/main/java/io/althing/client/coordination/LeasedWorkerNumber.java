@@ -10,7 +10,6 @@ import io.althing.client.error.NotHeldException;
 import io.althing.client.error.SessionLostException;
 import io.althing.client.id.WorkerNumber;
 import io.althing.client.rpc.Answer;
-import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import io.althing.client.rpc.ScheduledTask;
 import java.time.Duration;
@@ -73,7 +72,7 @@ public final class LeasedWorkerNumber implements WorkerNumber, AutoCloseable {
                 .setLimit(limit)
                 .build();
         // A retry is safe: the cluster returns the same number to the same session and owner.
-        return rpc.call(WorkerNumbersGrpc.getTakeMethod(), request, RetryMode.DEDUPLICATED, answer -> answer)
+        return rpc.idempotent(WorkerNumbersGrpc.getTakeMethod(), request, answer -> answer)
                 .then(taken -> {
                     ReserveWorkerRequest reservation = ReserveWorkerRequest.newBuilder()
                             .setClaimant(claimant)
@@ -106,7 +105,7 @@ public final class LeasedWorkerNumber implements WorkerNumber, AutoCloseable {
         ReserveWorkerRequest request = reservation.toBuilder()
                 .setUntilMillis(times.clockMillis.getAsLong() + times.ahead.toMillis())
                 .build();
-        return rpc.call(WorkerNumbersGrpc.getReserveMethod(), request, RetryMode.DEDUPLICATED, answer -> answer);
+        return rpc.idempotent(WorkerNumbersGrpc.getReserveMethod(), request, answer -> answer);
     }
 
     private void reserved(WorkerResponse answer) {
@@ -167,7 +166,7 @@ public final class LeasedWorkerNumber implements WorkerNumber, AutoCloseable {
                 .setGiveBack(true)
                 .build();
         try {
-            rpc.call(WorkerNumbersGrpc.getReserveMethod(), request, RetryMode.DEDUPLICATED, answer -> true)
+            rpc.idempotent(WorkerNumbersGrpc.getReserveMethod(), request, answer -> true)
                     .await(CLOSE_WAIT);
         } catch (AlthingException | TimeoutException e) {
             // The number will be released when the session ends.

@@ -5,7 +5,6 @@ import io.althing.api.v1.SessionsGrpc;
 import io.althing.client.error.AlthingException;
 import io.althing.client.lease.Lease;
 import io.althing.client.rpc.Answer;
-import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import java.time.Duration;
 import java.util.List;
@@ -139,7 +138,7 @@ public final class Session implements AutoCloseable {
         lease.abandon();
         CloseSessionRequest request =
                 CloseSessionRequest.newBuilder().setSession(id()).build();
-        return rpc.call(SessionsGrpc.getCloseMethod(), request, RetryMode.DEDUPLICATED, answer -> true);
+        return rpc.idempotent(SessionsGrpc.getCloseMethod(), request, answer -> true);
     }
 
     /// Ends the session like [#end()], and waits up to 2 seconds for the response. If the request

@@ -6,7 +6,6 @@ import io.althing.api.v1.OpenSessionRequest;
 import io.althing.api.v1.SessionsGrpc;
 import io.althing.client.lease.Leases;
 import io.althing.client.rpc.Answer;
-import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import java.time.Duration;
 import java.util.List;
@@ -49,10 +48,9 @@ public final class Sessions {
                 .build();
         long askedNanos = System.nanoTime();
         // A retry is safe. At worst it opens a second session, which is never used and expires.
-        return rpc.call(
+        return rpc.idempotent(
                 SessionsGrpc.getOpenMethod(),
                 request,
-                RetryMode.DEDUPLICATED,
                 answer -> new Session(
                         rpc,
                         leases.held(answer.getSession(), Duration.ofSeconds(answer.getTtlSeconds()), askedNanos),

@@ -93,6 +93,6 @@ public final class DistributedNumber {
                 .setOperand(operand)
                 .setExpected(expected)
                 .build();
-        return rpc.call(CountersGrpc.getChangeMethod(), request, RetryMode.DEDUPLICATED, decode);
+        return rpc.idempotent(CountersGrpc.getChangeMethod(), request, decode);
     }
 }

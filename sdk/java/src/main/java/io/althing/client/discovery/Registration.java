@@ -16,7 +16,6 @@ import io.althing.client.error.UnknownOutcomeException;
 import io.althing.client.lease.Lease;
 import io.althing.client.lease.Leases;
 import io.althing.client.rpc.Answer;
-import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -97,10 +96,9 @@ public final class Registration implements AutoCloseable {
         granted.keepAlive(why -> lost(granted));
         ServiceInstance.State registered = state();
         isUnderWay = true;
-        rpc.call(
+        rpc.idempotent(
                         ServicesGrpc.getRegisterMethod(),
                         options.toWire(registered, granted.id()),
-                        RetryMode.DEDUPLICATED,
                         answer -> answer.getId())
                 .directly((registeredId, failure) -> {
                     boolean isKept = registeredId != null && keep(granted, registeredId);
@@ -238,7 +236,7 @@ public final class Registration implements AutoCloseable {
                 .setState(ServiceInstance.toWire(wanted))
                 .setByOwner(true)
                 .build();
-        return rpc.call(ServicesGrpc.getSetStateMethod(), request, RetryMode.DEDUPLICATED, answer -> true);
+        return rpc.idempotent(ServicesGrpc.getSetStateMethod(), request, answer -> true);
     }
 
     /// Reports this instance's own view of its health. Subscribers do not pick a CRITICAL instance,
@@ -258,7 +256,7 @@ public final class Registration implements AutoCloseable {
 
     private Answer<Boolean> send(ReportHealthRequest health) {
         ReportHealthRequest request = health.toBuilder().setId(registeredId()).build();
-        return rpc.call(ServicesGrpc.getReportHealthMethod(), request, RetryMode.DEDUPLICATED, answer -> true);
+        return rpc.idempotent(ServicesGrpc.getReportHealthMethod(), request, answer -> true);
     }
 
     /// Sets the state to DRAINING, so that subscribers stop calling the instance. Completes 500 ms
@@ -286,11 +284,7 @@ public final class Registration implements AutoCloseable {
                 .build();
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         rpc.waiting(atMost.plus(rpc.timeout()))
-                .call(
-                        ServicesGrpc.getDrainMethod(),
-                        request,
-                        RetryMode.DEDUPLICATED,
-                        DrainInstanceResponse::getConfirmed)
+                .idempotent(ServicesGrpc.getDrainMethod(), request, DrainInstanceResponse::getConfirmed)
                 .directly((confirmed, failure) -> {
                     if (confirmed != null) {
                         rpc.after(CHOSEN_CALLS_NANOS, () -> done.complete(confirmed));

@@ -17,7 +17,6 @@ import io.althing.api.v1.ListedService;
 import io.althing.api.v1.ServicesGrpc;
 import io.althing.api.v1.SetInstanceStateRequest;
 import io.althing.client.rpc.Answer;
-import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import java.time.Duration;
 import java.util.List;
@@ -198,10 +197,9 @@ public final class ServiceAdmin {
     /// Registers an instance that stays until it is removed, without heartbeats. Returns the name
     /// of its node.
     public Answer<String> register(InstanceOptions instance) {
-        return rpc.call(
+        return rpc.idempotent(
                 ServicesGrpc.getRegisterMethod(),
                 instance.toWire(instance.state(), 0),
-                RetryMode.DEDUPLICATED,
                 answer -> answer.getId().getNode());
     }
 
@@ -209,7 +207,7 @@ public final class ServiceAdmin {
     /// again once its lease ends.
     public Answer<Boolean> deregister(ServiceInstance instance) {
         var request = DeregisterInstanceRequest.newBuilder().setId(id(instance));
-        return rpc.call(ServicesGrpc.getDeregisterMethod(), request.build(), RetryMode.DEDUPLICATED, answer -> true);
+        return rpc.idempotent(ServicesGrpc.getDeregisterMethod(), request.build(), answer -> true);
     }
 
     /// Sets the state of an instance. The states DRAINING and DOWN persist even if the application
@@ -220,7 +218,7 @@ public final class ServiceAdmin {
                 .setId(id(instance))
                 .setState(ServiceInstance.toWire(state))
                 .build();
-        return rpc.call(ServicesGrpc.getSetStateMethod(), request, RetryMode.DEDUPLICATED, answer -> true);
+        return rpc.idempotent(ServicesGrpc.getSetStateMethod(), request, answer -> true);
     }
 
     /// Changes the weight and the labels of an instance. The change persists even if the
@@ -237,7 +235,7 @@ public final class ServiceAdmin {
                 .putAllLabels(labels)
                 .addAllRemovedLabels(removedLabels);
         weight.ifPresent(request::setWeight);
-        return rpc.call(ServicesGrpc.getAdjustMethod(), request.build(), RetryMode.DEDUPLICATED, answer -> true);
+        return rpc.idempotent(ServicesGrpc.getAdjustMethod(), request.build(), answer -> true);
     }
 
     /// Undoes all changes by [#adjust], so that the application's own weight and labels apply
@@ -247,7 +245,7 @@ public final class ServiceAdmin {
                 .setId(id(instance))
                 .setReset(true)
                 .build();
-        return rpc.call(ServicesGrpc.getAdjustMethod(), request, RetryMode.DEDUPLICATED, answer -> true);
+        return rpc.idempotent(ServicesGrpc.getAdjustMethod(), request, answer -> true);
     }
 
     /// Sets an instance's state to DRAINING, and completes when all subscribers have confirmed the
@@ -261,10 +259,9 @@ public final class ServiceAdmin {
                 .setWaitMillis(atMost.toMillis())
                 .build();
         return rpc.waiting(atMost.plus(rpc.timeout()))
-                .call(
+                .idempotent(
                         ServicesGrpc.getDrainMethod(),
                         request,
-                        RetryMode.DEDUPLICATED,
                         answer -> new Drained(answer.getConfirmed(), answer.getMissingMembersList()));
     }
 

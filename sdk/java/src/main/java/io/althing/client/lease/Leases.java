@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.althing.client.kv.Bytes;
 import io.althing.client.rpc.Answer;
-import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import io.etcd.jetcd.api.LeaseGrantRequest;
 import io.etcd.jetcd.api.LeaseGrpc;
@@ -51,10 +50,9 @@ public final class Leases {
                 LeaseGrantRequest.newBuilder().setTTL(ttl.toSeconds()).build();
         long askedNanos = System.nanoTime();
         // A retry is safe. At worst it creates a second lease, which is never used and expires.
-        return rpc.call(
+        return rpc.idempotent(
                 LeaseGrpc.getLeaseGrantMethod(),
                 request,
-                RetryMode.DEDUPLICATED,
                 answer -> new Lease(this, answer.getID(), answer.getTTL(), askedNanos));
     }
 
@@ -71,10 +69,9 @@ public final class Leases {
     public Answer<Long> revoke(long id) {
         LeaseRevokeRequest request = LeaseRevokeRequest.newBuilder().setID(id).build();
         // Lease ids are not reused, so a repeated request cannot end another lease.
-        return rpc.call(
+        return rpc.idempotent(
                 LeaseGrpc.getLeaseRevokeMethod(),
                 request,
-                RetryMode.DEDUPLICATED,
                 answer -> answer.getHeader().getRevision());
     }
 
@@ -83,10 +80,9 @@ public final class Leases {
     public Answer<Optional<Duration>> renew(long id) {
         LeaseKeepAliveRequest request =
                 LeaseKeepAliveRequest.newBuilder().setID(id).build();
-        return rpc.call(
+        return rpc.idempotent(
                 LeaseGrpc.getLeaseKeepAliveMethod(),
                 request,
-                RetryMode.DEDUPLICATED,
                 answer -> answer.getTTL() > 0 ? Optional.of(Duration.ofSeconds(answer.getTTL())) : Optional.empty());
     }
 

@@ -11,6 +11,7 @@ import io.althing.api.v1.TeamSummary;
 import io.althing.api.v1.TeamsGrpc;
 import io.althing.api.v1.WriteTeamDataRequest;
 import io.althing.client.rpc.Answer;
+import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import java.util.List;
 import java.util.Map;
@@ -145,9 +146,10 @@ public final class Teams {
                 message.setValue(value);
             }
         }
-        return rpc.read(
+        return rpc.call(
                 TeamsGrpc.getWriteDataMethod(),
                 request.build(),
+                RetryMode.READ,
                 wire -> new DataWritten(wire.getDone(), wire.getChanged(), wire.getLeftMap()));
     }
 

@@ -21,7 +21,6 @@ import io.althing.api.v1.SeekRequest;
 import io.althing.api.v1.TopicDescription;
 import io.althing.api.v1.TraceMessageRequest;
 import io.althing.client.rpc.Answer;
-import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import io.grpc.MethodDescriptor;
 import java.time.Instant;
@@ -94,7 +93,7 @@ public final class MessagingAdmin {
     public record Page<T>(List<T> all, String next) {}
 
     private <Q> Answer<Long> change(MethodDescriptor<Q, MessagingChangeResponse> method, Q request) {
-        return rpc.call(method, request, RetryMode.DEDUPLICATED, MessagingChangeResponse::getRevision);
+        return rpc.idempotent(method, request, MessagingChangeResponse::getRevision);
     }
 
     /// Creates a topic. Fails with [io.althing.client.error.RefusedException] if the topic already
@@ -113,7 +112,7 @@ public final class MessagingAdmin {
                 .setTopic(TOPIC_SETTINGS.apply(topic))
                 .setOnlyNew(isNew)
                 .build();
-        return rpc.call(MessagingGrpc.getSaveTopicMethod(), request, RetryMode.DEDUPLICATED, response -> response);
+        return rpc.idempotent(MessagingGrpc.getSaveTopicMethod(), request, response -> response);
     }
 
     /// Deletes a topic with all its messages.
@@ -199,7 +198,7 @@ public final class MessagingAdmin {
                 .setGroup(GROUP_SETTINGS.apply(group))
                 .setOnlyNew(isNew)
                 .build();
-        return rpc.call(MessagingGrpc.getSaveGroupMethod(), request, RetryMode.DEDUPLICATED, response -> response);
+        return rpc.idempotent(MessagingGrpc.getSaveGroupMethod(), request, response -> response);
     }
 
     /// Deletes a group. Its dead letters stay.
@@ -295,7 +294,7 @@ public final class MessagingAdmin {
                 .setFromOffset(from)
                 .build();
         Answer<ReplayDeadLettersResponse> response =
-                rpc.call(MessagingGrpc.getReplayDeadLettersMethod(), request, RetryMode.DEDUPLICATED, found -> found);
+                rpc.idempotent(MessagingGrpc.getReplayDeadLettersMethod(), request, found -> found);
         return response.then(found -> {
             int count = before + found.getCount();
             return found.getNextOffset() < 0

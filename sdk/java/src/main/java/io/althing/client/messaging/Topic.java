@@ -104,11 +104,7 @@ public final class Topic {
                 .setDeliverAtMillis(message.deliverAt().toEpochMilli())
                 .setScheduled(message.number())
                 .build();
-        return rpc().call(
-                        MessagingGrpc.getCancelScheduledMethod(),
-                        request,
-                        RetryMode.DEDUPLICATED,
-                        response -> response.getRevision());
+        return rpc().idempotent(MessagingGrpc.getCancelScheduledMethod(), request, response -> response.getRevision());
     }
 
     /// Starts a consumer in the given group, which processes up to 16 messages at a time until it
@@ -207,11 +203,7 @@ public final class Topic {
                 .setGroup(group)
                 .addSettle(settlement)
                 .build();
-        return rpc().call(
-                        MessagingGrpc.getSettleMethod(),
-                        request,
-                        RetryMode.DEDUPLICATED,
-                        response -> response.getExpiredCount());
+        return rpc().idempotent(MessagingGrpc.getSettleMethod(), request, response -> response.getExpiredCount());
     }
 
     /// Reads messages of a queue from an offset, without affecting any consumer group.

@@ -17,7 +17,6 @@ import io.althing.api.v1.ReportMigrationRequest;
 import io.althing.api.v1.WriteMigrationItemsRequest;
 import io.althing.api.v1.WriteMigrationItemsResponse;
 import io.althing.client.rpc.Answer;
-import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import java.util.function.Function;
 
@@ -44,7 +43,7 @@ public final class Migrations {
     }
 
     public Answer<Migration> claim(ClaimMigrationRequest request) {
-        return rpc.call(MigrationsGrpc.getClaimMethod(), request, RetryMode.DEDUPLICATED, Function.identity());
+        return rpc.idempotent(MigrationsGrpc.getClaimMethod(), request, Function.identity());
     }
 
     public Answer<Migration> report(ReportMigrationRequest request) {
@@ -56,8 +55,7 @@ public final class Migrations {
     }
 
     public Answer<Migration> recordComparison(RecordMigrationComparisonRequest request) {
-        return rpc.call(
-                MigrationsGrpc.getRecordComparisonMethod(), request, RetryMode.DEDUPLICATED, Function.identity());
+        return rpc.idempotent(MigrationsGrpc.getRecordComparisonMethod(), request, Function.identity());
     }
 
     public Answer<Migration> finish(FinishMigrationRequest request) {

@@ -10,7 +10,6 @@ import io.althing.api.v1.ReportHealthRequest;
 import io.althing.api.v1.ReportHealthResponse;
 import io.althing.api.v1.ServicesGrpc;
 import io.althing.client.rpc.Answer;
-import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import java.util.function.Function;
 
@@ -28,14 +27,14 @@ public final class RegistryCalls {
     }
 
     public Answer<RegisterInstanceResponse> register(RegisterInstanceRequest request) {
-        return rpc.call(ServicesGrpc.getRegisterMethod(), request, RetryMode.DEDUPLICATED, Function.identity());
+        return rpc.idempotent(ServicesGrpc.getRegisterMethod(), request, Function.identity());
     }
 
     public Answer<ReportHealthResponse> reportHealth(ReportHealthRequest request) {
-        return rpc.call(ServicesGrpc.getReportHealthMethod(), request, RetryMode.DEDUPLICATED, Function.identity());
+        return rpc.idempotent(ServicesGrpc.getReportHealthMethod(), request, Function.identity());
     }
 
     public Answer<DeregisterInstanceResponse> deregister(DeregisterInstanceRequest request) {
-        return rpc.call(ServicesGrpc.getDeregisterMethod(), request, RetryMode.DEDUPLICATED, Function.identity());
+        return rpc.idempotent(ServicesGrpc.getDeregisterMethod(), request, Function.identity());
     }
 }

@@ -139,7 +139,7 @@ public final class Rpc {
         return call(method, request, UnaryOperator.identity(), retryMode, decode);
     }
 
-    /// Sends a request that changes nothing, so that it can always be repeated.
+    /// Sends a request that leaves no lasting change, so that it can always be repeated.
     public <Q, A, T> Answer<T> read(MethodDescriptor<Q, A> method, Q request, Function<? super A, ? extends T> decode) {
         return call(method, request, RetryMode.READ, decode);
     }
@@ -148,6 +148,12 @@ public final class Rpc {
     public <Q, A, T> Answer<T> write(
             MethodDescriptor<Q, A> method, Q request, Function<? super A, ? extends T> decode) {
         return call(method, request, RetryMode.WRITE, decode);
+    }
+
+    /// Sends a write that takes effect only once, so that it can always be repeated.
+    public <Q, A, T> Answer<T> idempotent(
+            MethodDescriptor<Q, A> method, Q request, Function<? super A, ? extends T> decode) {
+        return call(method, request, RetryMode.DEDUPLICATED, decode);
     }
 
     /// Sends a request like [#call], but lets the caller modify it for retries that may be

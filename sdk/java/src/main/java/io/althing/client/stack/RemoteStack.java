@@ -17,7 +17,6 @@ import io.althing.api.v1.WriteStateRequest;
 import io.althing.client.error.NotFoundException;
 import io.althing.client.error.RefusedException;
 import io.althing.client.lease.Leases;
-import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
@@ -164,7 +163,7 @@ public final class RemoteStack {
                 .setLockId(lockId)
                 .setClearsJournal(clearsJournal);
         return (chunks > 1 ? rpc.waiting(WRITE_TIMEOUT) : rpc)
-                .call(StacksGrpc.getWriteMethod(), write.build(), RetryMode.DEDUPLICATED, Function.identity())
+                .idempotent(StacksGrpc.getWriteMethod(), write.build(), Function.identity())
                 .awaitUninterruptibly()
                 .getNumber();
     }
@@ -257,8 +256,7 @@ public final class RemoteStack {
     /// Sends a change and waits for the response. Interrupts do not end the wait, so that an apply
     /// that is asked to stop still records what it did.
     <Q, A> A change(MethodDescriptor<Q, A> method, Q request) {
-        return rpc.call(method, request, RetryMode.DEDUPLICATED, Function.<A>identity())
-                .awaitUninterruptibly();
+        return rpc.idempotent(method, request, Function.<A>identity()).awaitUninterruptibly();
     }
 
     Rpc rpc() {

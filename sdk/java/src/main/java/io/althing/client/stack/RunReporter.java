@@ -5,7 +5,6 @@ import io.althing.api.mapping.StageFailures;
 import io.althing.api.v1.ReportRunRequest;
 import io.althing.api.v1.RunStep;
 import io.althing.api.v1.StacksGrpc;
-import io.althing.client.rpc.RetryMode;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
@@ -103,7 +102,7 @@ public final class RunReporter {
             batch.addSteps(unsent.remove());
         }
         stack.rpc()
-                .call(StacksGrpc.getReportRunMethod(), batch.build(), RetryMode.DEDUPLICATED, Function.identity())
+                .idempotent(StacksGrpc.getReportRunMethod(), batch.build(), Function.identity())
                 .directly((response, failure) -> sendNext());
     }
 

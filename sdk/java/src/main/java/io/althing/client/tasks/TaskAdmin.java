@@ -9,7 +9,6 @@ import io.althing.api.v1.TaskView;
 import io.althing.api.v1.TasksGrpc;
 import io.althing.api.v1.ViewTasksRequest;
 import io.althing.client.rpc.Answer;
-import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 
 /// Lets operators inspect the tasks and actors of a pool of workers, and kill actors. With
@@ -68,7 +67,7 @@ public final class TaskAdmin {
                 .setActor(actorId)
                 .setReason(reason)
                 .build();
-        return rpc.call(TasksGrpc.getStopActorMethod(), request, RetryMode.DEDUPLICATED, response -> true);
+        return rpc.idempotent(TasksGrpc.getStopActorMethod(), request, response -> true);
     }
 
     /// Returns the client's transport, which the task runtime uses for the other calls in

@@ -8,7 +8,6 @@ import io.althing.api.v1.RetryBranchRequest;
 import io.althing.api.v1.TransactionState;
 import io.althing.api.v1.TransactionsGrpc;
 import io.althing.client.rpc.Answer;
-import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -69,8 +68,7 @@ public final class TransactionAdmin {
     public Answer<Long> retry(String id, String branch) {
         RetryBranchRequest request =
                 RetryBranchRequest.newBuilder().setId(id).setBranch(branch).build();
-        return rpc.call(
-                TransactionsGrpc.getRetryMethod(), request, RetryMode.DEDUPLICATED, changed -> changed.getRevision());
+        return rpc.idempotent(TransactionsGrpc.getRetryMethod(), request, changed -> changed.getRevision());
     }
 
     /// Marks a branch as finished, so that the cluster stops calling it. First do the branch's work
@@ -84,8 +82,7 @@ public final class TransactionAdmin {
                 .setBranch(branch)
                 .setReason(reason)
                 .build();
-        return rpc.call(
-                TransactionsGrpc.getResolveMethod(), request, RetryMode.DEDUPLICATED, changed -> changed.getRevision());
+        return rpc.idempotent(TransactionsGrpc.getResolveMethod(), request, changed -> changed.getRevision());
     }
 
     /// Commits or rolls back a transaction on behalf of its application. Fails with
@@ -102,7 +99,6 @@ public final class TransactionAdmin {
                 .setReason(reason)
                 .setByHand(true)
                 .build();
-        return rpc.call(
-                TransactionsGrpc.getDecideMethod(), request, RetryMode.DEDUPLICATED, changed -> changed.getRevision());
+        return rpc.idempotent(TransactionsGrpc.getDecideMethod(), request, changed -> changed.getRevision());
     }
 }

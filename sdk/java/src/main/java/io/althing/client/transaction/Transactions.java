@@ -12,7 +12,6 @@ import io.althing.api.v1.TransactionChangeResponse;
 import io.althing.api.v1.TransactionsGrpc;
 import io.althing.client.error.RefusedException;
 import io.althing.client.rpc.Answer;
-import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import io.althing.client.rpc.ScheduledTask;
 import io.althing.client.transaction.TransactionSummary.State;
@@ -216,8 +215,7 @@ public final class Transactions implements AutoCloseable {
                 .setDone(isDone)
                 .setAnswer(answer)
                 .build();
-        return change(
-                rpc.call(TransactionsGrpc.getReportTryMethod(), request, RetryMode.DEDUPLICATED, response -> response));
+        return change(rpc.idempotent(TransactionsGrpc.getReportTryMethod(), request, response -> response));
     }
 
     Answer<Long> decide(String id, boolean isCommit, String reason, List<String> triedBranches) {
@@ -303,11 +301,8 @@ public final class Transactions implements AutoCloseable {
                 .setAction(HttpCalls.word(call.direction()))
                 .setUndo(isUndo)
                 .build();
-        Answer<BarrierEntry> entry = rpc.call(
-                TransactionsGrpc.getEnterBarrierMethod(),
-                request,
-                RetryMode.DEDUPLICATED,
-                response -> BarrierEntry.FIRST);
+        Answer<BarrierEntry> entry =
+                rpc.idempotent(TransactionsGrpc.getEnterBarrierMethod(), request, response -> BarrierEntry.FIRST);
         return unlessRefused(
                 entry,
                 Map.of(

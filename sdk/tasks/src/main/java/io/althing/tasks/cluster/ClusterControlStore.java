@@ -24,7 +24,6 @@ import io.althing.client.error.InvalidRequestException;
 import io.althing.client.error.NotFoundException;
 import io.althing.client.error.OverloadedException;
 import io.althing.client.error.RefusedException;
-import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import io.althing.tasks.control.ControlStore;
 import io.althing.tasks.control.ControlView;
@@ -80,7 +79,7 @@ final class ClusterControlStore implements ControlStore {
                     .setSession(lease.id())
                     .setPool(requestedPool)
                     .setTtlMillis(lease.ttl().toMillis());
-            var opened = rpc.call(TasksGrpc.getOpenMethod(), open.build(), RetryMode.DEDUPLICATED, each -> each)
+            var opened = rpc.idempotent(TasksGrpc.getOpenMethod(), open.build(), each -> each)
                     .await();
             this.secret = opened.getSecret();
             this.pool = opened.getPool();
@@ -101,7 +100,7 @@ final class ClusterControlStore implements ControlStore {
 
     private <Q, A> A call(MethodDescriptor<Q, A> method, Q request) {
         try {
-            return rpc.<Q, A, A>call(method, request, RetryMode.DEDUPLICATED, response -> response)
+            return rpc.<Q, A, A>idempotent(method, request, response -> response)
                     .await();
         } catch (RefusedException | InvalidRequestException | NotFoundException | OverloadedException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
@@ -241,7 +240,7 @@ final class ClusterControlStore implements ControlStore {
                     .setSession(lease.id())
                     .build();
             rpc.withTimeout(BRIEF)
-                    .call(TasksGrpc.getCloseMethod(), request, RetryMode.DEDUPLICATED, response -> true)
+                    .idempotent(TasksGrpc.getCloseMethod(), request, response -> true)
                     .await();
             lease.revoke();
         } catch (AlthingException e) {

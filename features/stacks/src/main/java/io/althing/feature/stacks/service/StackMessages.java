@@ -53,6 +53,8 @@ final class StackMessages {
             Mapping.of(Plan.class, StackPlan.class).omit("number", "text");
     private static final Mapping<Drift, StackDrift> DRIFT =
             Mapping.of(Drift.class, StackDrift.class).omit("text");
+    private static final Mapping<Client, StateLock> LOCK =
+            Mapping.of(Client.class, StateLock.class).omit("sinceMillis", "expiresAtMillis", "lease", "token");
 
     private StackMessages() {}
 
@@ -110,13 +112,7 @@ final class StackMessages {
     }
 
     static StateLock.Builder lock(Client client, long sinceMillis) {
-        return StateLock.newBuilder()
-                .setId(client.id())
-                .setWho(client.who())
-                .setOperation(client.operation())
-                .setUser(client.user())
-                .setAddress(client.address())
-                .setSinceMillis(sinceMillis);
+        return LOCK.apply(client).toBuilder().setSinceMillis(sinceMillis);
     }
 
     static StackRun.Builder run(KeyspaceView keys, Entry key, Run run) {
