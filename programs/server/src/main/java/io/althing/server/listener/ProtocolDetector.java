@@ -37,7 +37,24 @@ import org.jspecify.annotations.Nullable;
 /// Detects the protocol of a connection from its first bytes, and installs the matching handlers.
 /// The HTTP/2 preface selects gRPC, and an HTTP/1 request line selects [HttpHandler]. Any other
 /// connection is closed. With TLS, the detection happens after the handshake.
-final class ProtocolDetector implements InternalProtocolNegotiator.ProtocolNegotiator {
+///
+/// @param httpHandlerFactory creates the HTTP/1.1 handlers; null if the port serves only gRPC
+/// @param tls the TLS that every connection must use; null if the port does not require TLS
+/// @param optionalTls the TLS for clients that start a handshake although the port does not
+///     require one; null to reject such clients
+/// @param isCertificateLogin whether a client's certificate logs the client in as the user that
+///     it names
+/// @param admitsHandshake returns whether a new gRPC connection may complete its handshake now
+record ProtocolDetector(
+        InternalProtocolNegotiator.ProtocolNegotiator grpc,
+        @Nullable HttpHandlerFactory httpHandlerFactory,
+        @Nullable ClientTls tls,
+        @Nullable OptionalTls optionalTls,
+        boolean isCertificateLogin,
+        ConnectionLimits connectionLimits,
+        HttpRules httpRules,
+        BooleanSupplier admitsHandshake)
+        implements InternalProtocolNegotiator.ProtocolNegotiator {
     private static final byte[] PREFACE = "PRI * HTTP/2.0\r\n".getBytes(StandardCharsets.US_ASCII);
     private static final long SILENCE_SECONDS_MAX = 10;
 
@@ -65,15 +82,6 @@ final class ProtocolDetector implements InternalProtocolNegotiator.ProtocolNegot
 
     private static final Attributes.Key<Channel> CHANNEL = Attributes.Key.create("channel");
 
-    private final InternalProtocolNegotiator.ProtocolNegotiator grpc;
-    private final @Nullable HttpHandlerFactory httpHandlerFactory;
-    private final @Nullable ClientTls tls;
-    private final @Nullable OptionalTls optionalTls;
-    private final boolean isCertificateLogin;
-    private final ConnectionLimits connectionLimits;
-    private final HttpRules httpRules;
-    private final BooleanSupplier admitsHandshake;
-
     /// Creates the handler for one HTTP/1.1 connection.
     interface HttpHandlerFactory {
         /// Creates a handler.
@@ -81,34 +89,6 @@ final class ProtocolDetector implements InternalProtocolNegotiator.ProtocolNegot
         /// @param user the user that the client's certificate names; empty if there is none or
         ///     certificate login is disabled
         HttpHandler create(CertificateUser user);
-    }
-
-    /// Creates the detector for one port.
-    ///
-    /// @param httpHandlerFactory creates the HTTP/1.1 handlers; null if the port serves only gRPC
-    /// @param tls the TLS that every connection must use; null if the port does not require TLS
-    /// @param optionalTls the TLS for clients that start a handshake although the port does not
-    ///     require one; null to reject such clients
-    /// @param isCertificateLogin whether a client's certificate logs the client in as the user that
-    ///     it names
-    /// @param admitsHandshake returns whether a new gRPC connection may complete its handshake now
-    ProtocolDetector(
-            InternalProtocolNegotiator.ProtocolNegotiator grpc,
-            @Nullable HttpHandlerFactory httpHandlerFactory,
-            @Nullable ClientTls tls,
-            @Nullable OptionalTls optionalTls,
-            boolean isCertificateLogin,
-            ConnectionLimits connectionLimits,
-            HttpRules httpRules,
-            BooleanSupplier admitsHandshake) {
-        this.admitsHandshake = admitsHandshake;
-        this.httpRules = httpRules;
-        this.connectionLimits = connectionLimits;
-        this.grpc = grpc;
-        this.httpHandlerFactory = httpHandlerFactory;
-        this.tls = tls;
-        this.optionalTls = optionalTls;
-        this.isCertificateLogin = isCertificateLogin;
     }
 
     /// Returns a filter that makes the memory of each gRPC connection count for its user. It must

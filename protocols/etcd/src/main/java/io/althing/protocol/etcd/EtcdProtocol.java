@@ -57,8 +57,7 @@ public final class EtcdProtocol implements Protocol {
                                 context.revocations())
                         .definition(),
                 new ClusterService(member, options, InstantSource.system()).bindService(),
-                new MaintenanceService(member, options, context.timers(), context.backgroundExecutor(), snapshots)
-                        .definition(),
+                new MaintenanceService(context, options, snapshots).definition(),
                 new AuthService(member, context.passwordHasher(), new EtcdLogins(context)).definition(),
                 new EtcdLockService(member, lockQueues).bindService(),
                 new EtcdElectionService(member, CallbackExecutor.on(context.watchExecutor()), lockQueues).bindService(),

@@ -4,6 +4,7 @@ import com.google.protobuf.Empty;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.node.metrics.Histogram;
+import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.LeaderTransferWait;
@@ -57,21 +58,16 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     private final Member member;
     private final EtcdOptions options;
     private final ScheduledExecutorService timers;
+    /// Runs long tasks, one after the other.
     private final Executor backgroundExecutor;
     private final SnapshotService snapshots;
     private final EtcdResponses responses;
 
-    /// @param backgroundExecutor runs long tasks, one after the other
-    MaintenanceService(
-            Member member,
-            EtcdOptions options,
-            ScheduledExecutorService timers,
-            Executor backgroundExecutor,
-            SnapshotService snapshots) {
+    MaintenanceService(ProtocolContext context, EtcdOptions options, SnapshotService snapshots) {
         this.snapshots = snapshots;
-        this.timers = timers;
-        this.backgroundExecutor = backgroundExecutor;
-        this.member = member;
+        this.timers = context.timers();
+        this.backgroundExecutor = context.backgroundExecutor();
+        this.member = context.member();
         this.options = options;
         this.responses = new EtcdResponses(member);
     }

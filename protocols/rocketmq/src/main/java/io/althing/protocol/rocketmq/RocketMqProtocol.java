@@ -16,12 +16,6 @@ import io.althing.protocol.rocketmq.client.AccessKeyPage;
 import io.althing.protocol.rocketmq.client.ClientSessions;
 import io.althing.protocol.rocketmq.client.RocketMqAuthenticator;
 import io.althing.protocol.rocketmq.client.ServerSettings;
-import io.althing.protocol.rocketmq.message.DeliveryRequests;
-import io.althing.protocol.rocketmq.message.OffsetRequests;
-import io.althing.protocol.rocketmq.message.PullRequests;
-import io.althing.protocol.rocketmq.message.ReceiveRequests;
-import io.althing.protocol.rocketmq.message.SendRequests;
-import io.althing.protocol.rocketmq.message.TopicRoutes;
 import io.althing.protocol.rocketmq.wire.CountedFailures;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerInterceptors;
@@ -48,21 +42,9 @@ final class RocketMqProtocol implements Protocol {
 
     RocketMqProtocol(ProtocolContext context, boolean createsTopics, BrokerAddresses brokerAddresses) {
         var access = MessagingAccess.of(context);
-        var settings = new ServerSettings(access);
-        this.sessions = new ClientSessions(access, settings);
-        this.service = new RocketMqService(
-                new RocketMqAuthenticator(
-                        context.member(),
-                        context.authentication("rocketmq"),
-                        context.member().majorityClock()),
-                sessions,
-                new TopicRoutes(access, createsTopics),
-                new SendRequests(access, sessions, context.member()::clockStatus),
-                new ReceiveRequests(access, sessions, settings, context.responseMemory(), failures),
-                new DeliveryRequests(access, sessions),
-                new PullRequests(context, access, failures),
-                new OffsetRequests(access, settings),
-                failures);
+
+        this.sessions = new ClientSessions(access, new ServerSettings(access));
+        this.service = new RocketMqService(context, sessions, failures, createsTopics);
         this.definition = ServerInterceptors.intercept(
                 service,
                 RocketMqAuthenticator.interceptor(),

@@ -37,11 +37,15 @@ import apache.rocketmq.v2.TelemetryCommand;
 import apache.rocketmq.v2.UpdateOffsetRequest;
 import apache.rocketmq.v2.UpdateOffsetResponse;
 import com.google.protobuf.Message;
+import io.althing.feature.messaging.service.MessagingAccess;
+import io.althing.platform.ProtocolContext;
 import io.althing.platform.concurrent.Background;
+import io.althing.platform.grpc.UnaryResponses;
 import io.althing.platform.usage.UsageInterceptor;
 import io.althing.protocol.rocketmq.client.ClientCall;
 import io.althing.protocol.rocketmq.client.ClientSessions;
 import io.althing.protocol.rocketmq.client.RocketMqAuthenticator;
+import io.althing.protocol.rocketmq.client.ServerSettings;
 import io.althing.protocol.rocketmq.message.DeliveryRequests;
 import io.althing.protocol.rocketmq.message.OffsetRequests;
 import io.althing.protocol.rocketmq.message.PullRequests;
@@ -72,25 +76,21 @@ final class RocketMqService extends MessagingServiceGrpc.MessagingServiceImplBas
     private final CountedFailures failures;
     private final LongAdder requests = new LongAdder();
 
-    RocketMqService(
-            RocketMqAuthenticator authenticator,
-            ClientSessions sessions,
-            TopicRoutes routes,
-            SendRequests sending,
-            ReceiveRequests receiving,
-            DeliveryRequests deliveries,
-            PullRequests pulling,
-            OffsetRequests offsets,
-            CountedFailures failures) {
-        this.failures = failures;
-        this.authenticator = authenticator;
+    RocketMqService(ProtocolContext context, ClientSessions sessions, CountedFailures failures, boolean createsTopics) {
+        var access = MessagingAccess.of(context);
+        var settings = new ServerSettings(access);
+        this.authenticator = new RocketMqAuthenticator(
+                context.member(),
+                context.authentication("rocketmq"),
+                context.member().majorityClock());
         this.sessions = sessions;
-        this.routes = routes;
-        this.sending = sending;
-        this.receiving = receiving;
-        this.deliveries = deliveries;
-        this.pulling = pulling;
-        this.offsets = offsets;
+        this.routes = new TopicRoutes(access, createsTopics);
+        this.sending = new SendRequests(access, sessions, context.member()::clockStatus);
+        this.receiving = new ReceiveRequests(access, sessions, settings, context.responseMemory(), failures);
+        this.deliveries = new DeliveryRequests(access, sessions);
+        this.pulling = new PullRequests(context, access, failures);
+        this.offsets = new OffsetRequests(access, settings);
+        this.failures = failures;
     }
 
     long requests() {
@@ -116,10 +116,7 @@ final class RocketMqService extends MessagingServiceGrpc.MessagingServiceImplBas
                     refusals.accept(failure);
                     return withStatus(empty, failures.statusOf(failure));
                 })
-                .thenAccept(each -> {
-                    call.onNext(each);
-                    call.onCompleted();
-                }));
+                .thenAccept(each -> UnaryResponses.complete(call, each)));
     }
 
     /// Returns a copy of the response with its `status` field set. Every response type has this
@@ -246,10 +243,8 @@ final class RocketMqService extends MessagingServiceGrpc.MessagingServiceImplBas
                     authenticator.current(), request, (ServerCallStreamObserver<ReceiveMessageResponse>) call);
         } catch (RuntimeException e) {
             UsageInterceptor.refusalListener().accept(e);
-            call.onNext(ReceiveMessageResponse.newBuilder()
-                    .setStatus(failures.statusOf(e))
-                    .build());
-            call.onCompleted();
+            UnaryResponses.complete(
+                    call, withStatus(ReceiveMessageResponse.getDefaultInstance(), failures.statusOf(e)));
         }
     }
 
@@ -260,10 +255,7 @@ final class RocketMqService extends MessagingServiceGrpc.MessagingServiceImplBas
             pulling.pull(authenticator.current(), request, (ServerCallStreamObserver<PullMessageResponse>) call);
         } catch (RuntimeException e) {
             UsageInterceptor.refusalListener().accept(e);
-            call.onNext(PullMessageResponse.newBuilder()
-                    .setStatus(failures.statusOf(e))
-                    .build());
-            call.onCompleted();
+            UnaryResponses.complete(call, withStatus(PullMessageResponse.getDefaultInstance(), failures.statusOf(e)));
         }
     }
 

@@ -109,9 +109,9 @@ public final class Access {
 
     /// Adds a user with a field that the generated request does not know.
     private Answer<Long> addUserWith(String name, int field, ByteString value) {
-        var content =
-                UnknownFieldSet.Field.newBuilder().addLengthDelimited(value).build();
-        var fields = UnknownFieldSet.newBuilder().addField(field, content).build();
+        var fields = UnknownFieldSet.newBuilder()
+                .mergeLengthDelimitedField(field, value)
+                .build();
         var request = AuthUserAddRequest.newBuilder().setName(name).setUnknownFields(fields);
         return change(AuthGrpc.getUserAddMethod(), request.build());
     }

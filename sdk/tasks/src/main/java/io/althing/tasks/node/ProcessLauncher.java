@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 /// Starts each worker in its own JVM. A worker exits when its standard input closes, so it never
 /// outlives its node, even if the node is killed.
 ///
-/// Creates a launcher. The class path of each worker is the job's code path followed by
+/// The class path of each worker is the job's code path followed by
 /// `runtimePath`.
 public record ProcessLauncher(List<String> runtimePath) implements WorkerLauncher {
     /// One class of each jar that a worker needs. `ClassPathsTest` checks that our code needs no

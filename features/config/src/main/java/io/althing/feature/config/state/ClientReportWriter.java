@@ -17,7 +17,7 @@ import java.util.Comparator;
 
 /// Stores the reports of clients. A client that may read a namespace can report under any number of
 /// ids. So the number of reports is limited, and new reports replace the oldest ones.
-final class ClientReportWriter {
+record ClientReportWriter(Workspace keys) {
     @Limit(
             of = "clients whose reports a namespace keeps",
             per = Limit.Per.OWNER,
@@ -32,12 +32,6 @@ final class ClientReportWriter {
     /// When a limit is reached, the oldest 1/100 of the reports is deleted at once, because finding
     /// the oldest is slow.
     private static final int DELETED_SHARE = 100;
-
-    private final Workspace keys;
-
-    ClientReportWriter(Workspace keys) {
-        this.keys = keys;
-    }
 
     void put(ConfigOperation.Report report) {
         var id = report.namespace();

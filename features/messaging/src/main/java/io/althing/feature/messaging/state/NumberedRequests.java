@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The response to a repetition counts as a refusal. The store therefore skips all other parts of
 /// the same commit, such as its keys.
-final class NumberedRequests {
+record NumberedRequests(Workspace keys) {
     @Limit(
             of = "time for which a repeated request of a producer is recognised",
             per = Limit.Per.OWNER,
@@ -38,12 +38,6 @@ final class NumberedRequests {
     private static final int EXAMINED_MAX = 200;
 
     private static final Published NOTHING = new Published(List.of(), 0, 0, false);
-
-    private final Workspace keys;
-
-    NumberedRequests(Workspace keys) {
-        this.keys = keys;
-    }
 
     /// Executes a request and stores its receipts, or returns the response to its first attempt.
     MessagingResponse once(MessagingRequest request, Supplier<List<Result>> execute) {

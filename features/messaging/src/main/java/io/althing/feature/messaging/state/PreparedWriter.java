@@ -17,7 +17,7 @@ import io.althing.store.module.Workspace;
 import org.jspecify.annotations.Nullable;
 
 /// Stores prepared (transactional) messages until their senders commit them or roll them back.
-final class PreparedWriter {
+record PreparedWriter(Workspace keys) {
     /// The interval at which a sender is asked about an undecided message.
     private static final long CHECK_MILLIS = 30_000;
 
@@ -28,12 +28,6 @@ final class PreparedWriter {
     /// How long after its preparation a transaction is forgotten. This applies both to its outcome
     /// and to an undecided message whose sender cannot be asked.
     static final long KEPT_MILLIS = 86_400_000;
-
-    private final Workspace keys;
-
-    PreparedWriter(Workspace keys) {
-        this.keys = keys;
-    }
 
     void prepare(MessagingOperation.Prepare prepare) {
         var existing = PREPARED.get(keys, prepare.id());

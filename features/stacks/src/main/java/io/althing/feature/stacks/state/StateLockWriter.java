@@ -23,7 +23,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Changes the lock of one stack, the queue of waiting clients, and the history of the lock.
-final class StateLockWriter {
+record StateLockWriter(Workspace keys, String name, String user) {
     @Limit(
             of = "clients that wait for the lock of a stack",
             per = Limit.Per.OWNER,
@@ -42,16 +42,6 @@ final class StateLockWriter {
     private static final int DOUBLINGS_MAX = 4;
 
     private static final long GRACE_MILLIS = 4_000;
-
-    private final Workspace keys;
-    private final String name;
-    private final String user;
-
-    StateLockWriter(Workspace keys, String name, String user) {
-        this.keys = keys;
-        this.name = name;
-        this.user = user;
-    }
 
     /// Creates the stack if it does not exist, and returns its policy.
     Policy createStack() {

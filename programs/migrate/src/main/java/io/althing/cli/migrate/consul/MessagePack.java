@@ -14,7 +14,7 @@ import java.util.Base64;
 
 /// Decodes the MessagePack values in a Consul snapshot into JSON.
 ///
-/// Creates a decoder. On damaged input, its methods throw a [java.nio.BufferUnderflowException]
+/// On damaged input, its methods throw a [java.nio.BufferUnderflowException]
 /// or an [IllegalArgumentException].
 record MessagePack(ByteBuffer in) {
     private static final int DEPTH_MAX = 64;

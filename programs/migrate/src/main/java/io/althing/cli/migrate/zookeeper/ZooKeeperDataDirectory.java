@@ -25,8 +25,6 @@ import org.apache.zookeeper.txn.TxnHeader;
 /// loads the newest valid snapshot and replays the transactions after it, without writing to the
 /// directory. The tree must fit into memory, as it does in ZooKeeper.
 ///
-/// Wraps a tree that has been loaded.
-///
 /// @param zxid the id of the last transaction in the tree
 record ZooKeeperDataDirectory(Path directory, DataTree tree, long zxid) {
     /// The subfolder of a data directory in which ZooKeeper keeps its files. Its name is the

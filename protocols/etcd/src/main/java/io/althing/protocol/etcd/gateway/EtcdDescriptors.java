@@ -2,14 +2,11 @@ package io.althing.protocol.etcd.gateway;
 
 import com.google.protobuf.DescriptorProtos.DescriptorProto;
 import com.google.protobuf.DescriptorProtos.EnumDescriptorProto;
-import com.google.protobuf.DescriptorProtos.EnumValueDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FieldDescriptorProto.Label;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
-import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.DescriptorValidationException;
 import com.google.protobuf.Descriptors.FileDescriptor;
-import java.util.ArrayList;
 import java.util.List;
 
 /// The protobuf descriptors of etcd's messages, extended by the fields and messages that the
@@ -17,64 +14,44 @@ import java.util.List;
 final class EtcdDescriptors {
     private static final String PACKAGE = ".etcdserverpb.";
 
+    private final FileDescriptorProto.Builder extended;
     private final FileDescriptor file;
 
     /// @param generated the file descriptor of the generated classes
     EtcdDescriptors(FileDescriptor generated) {
-        FileDescriptorProto.Builder extended = generated.toProto().toBuilder();
-        fields(extended, "WatchCreateRequest", number("watch_id", 7), flag("fragment", 8));
-        fields(extended, "WatchResponse", flag("fragment", 7));
-        fields(extended, "MemberListRequest", flag("linearizable", 1));
-        fields(extended, "HashKVResponse", number("hash_revision", 4));
+        this.extended = generated.toProto().toBuilder();
+        fields("WatchCreateRequest", number("watch_id", 7), flag("fragment", 8));
+        fields("WatchResponse", flag("fragment", 7));
+        fields("MemberListRequest", flag("linearizable", 1));
+        fields("HashKVResponse", number("hash_revision", 4));
         fields(
-                extended,
                 "StatusResponse",
                 text("storageVersion", 11),
                 number("dbSizeQuota", 12),
                 message("downgradeInfo", 13, "DowngradeInfo"));
-        add(extended, "DowngradeInfo", flag("enabled", 1), text("targetVersion", 2));
-        fields(extended, "SnapshotResponse", text("version", 4));
-        fields(extended, "AuthUserAddRequest", message("options", 3, "UserAddOptions"), text("hashedPassword", 4));
-        fields(extended, "AuthUserChangePasswordRequest", text("hashedPassword", 3));
-        add(extended, "UserAddOptions", flag("no_password", 1));
-        add(extended, "AuthStatusRequest");
+        add("DowngradeInfo", flag("enabled", 1), text("targetVersion", 2));
+        fields("SnapshotResponse", text("version", 4));
+        fields("AuthUserAddRequest", message("options", 3, "UserAddOptions"), text("hashedPassword", 4));
+        fields("AuthUserChangePasswordRequest", text("hashedPassword", 3));
+        add("UserAddOptions", flag("no_password", 1));
+        add("AuthStatusRequest");
         add(
-                extended,
                 "AuthStatusResponse",
                 header(),
                 flag("enabled", 2),
                 field("authRevision", 3, FieldDescriptorProto.Type.TYPE_UINT64));
-        add(extended, "LeaseLeasesRequest");
-        add(extended, "LeaseStatus", number("ID", 1));
-        add(
-                extended,
-                "LeaseLeasesResponse",
-                header(),
-                message("leases", 2, "LeaseStatus").setLabel(Label.LABEL_REPEATED));
-        add(extended, "DowngradeRequest", number("action", 1), text("version", 2));
-        add(extended, "DowngradeResponse", header(), text("version", 2));
-        value(extended, "AlarmType", "CORRUPT", 2);
-        leaseCompares(extended);
-        this.file = build(generated, extended);
-    }
-
-    /// Adds the target `LEASE` to the message `Compare`, and adds the field `lease` to its existing
-    /// `oneof`.
-    private static void leaseCompares(FileDescriptorProto.Builder file) {
-        DescriptorProto.Builder compare = builder(file, "Compare");
-        for (EnumDescriptorProto.Builder each : compare.getEnumTypeBuilderList()) {
-            if (each.getName().equals("CompareTarget")) {
-                each.addValue(
-                        EnumValueDescriptorProto.newBuilder().setName("LEASE").setNumber(4));
-            }
-        }
-        compare.addField(number("lease", 8).setOneofIndex(0));
-    }
-
-    private static FileDescriptor build(FileDescriptor generated, FileDescriptorProto.Builder extended) {
-        List<FileDescriptor> dependencies = new ArrayList<>(generated.getDependencies());
+        add("LeaseLeasesRequest");
+        add("LeaseStatus", number("ID", 1));
+        add("LeaseLeasesResponse", header(), message("leases", 2, "LeaseStatus").setLabel(Label.LABEL_REPEATED));
+        add("DowngradeRequest", number("action", 1), text("version", 2));
+        add("DowngradeResponse", header(), text("version", 2));
+        value(extended.getEnumTypeBuilderList(), "AlarmType", "CORRUPT", 2);
+        value(builder("Compare").getEnumTypeBuilderList(), "CompareTarget", "LEASE", 4);
+        // The field joins the existing `oneof` of the message.
+        builder("Compare").addField(number("lease", 8).setOneofIndex(0));
         try {
-            return FileDescriptor.buildFrom(extended.build(), dependencies.toArray(FileDescriptor[]::new));
+            this.file = FileDescriptor.buildFrom(
+                    extended.build(), generated.getDependencies().toArray(FileDescriptor[]::new));
         } catch (DescriptorValidationException e) {
             throw new IllegalStateException("the added fields do not fit the generated descriptor", e);
         }
@@ -83,24 +60,19 @@ final class EtcdDescriptors {
     /// Returns the descriptor of the message with this name.
     ///
     /// @throws IllegalStateException if there is no such message
-    Descriptor message(String name) {
-        Descriptor found = file.findMessageTypeByName(name);
-        if (found == null) {
-            throw new IllegalStateException("there is no message " + name);
-        }
-        return found;
+    FileDescriptor file() {
+        return file;
     }
 
-    private static DescriptorProto.Builder builder(FileDescriptorProto.Builder file, String message) {
-        return file.getMessageTypeBuilderList().stream()
+    private DescriptorProto.Builder builder(String message) {
+        return extended.getMessageTypeBuilderList().stream()
                 .filter(each -> each.getName().equals(message))
                 .findFirst()
                 .orElseThrow();
     }
 
-    private static void fields(
-            FileDescriptorProto.Builder file, String message, FieldDescriptorProto.Builder... fields) {
-        DescriptorProto.Builder builder = builder(file, message);
+    private void fields(String message, FieldDescriptorProto.Builder... fields) {
+        DescriptorProto.Builder builder = builder(message);
         for (FieldDescriptorProto.Builder field : fields) {
             boolean isKnown = builder.getFieldList().stream().anyMatch(each -> each.getNumber() == field.getNumber());
             if (!isKnown) {
@@ -109,21 +81,14 @@ final class EtcdDescriptors {
         }
     }
 
-    private static void add(FileDescriptorProto.Builder file, String message, FieldDescriptorProto.Builder... fields) {
-        DescriptorProto.Builder builder = DescriptorProto.newBuilder().setName(message);
-        for (FieldDescriptorProto.Builder field : fields) {
-            builder.addField(field);
-        }
-        file.addMessageType(builder);
+    private void add(String message, FieldDescriptorProto.Builder... fields) {
+        List.of(fields).forEach(extended.addMessageTypeBuilder().setName(message)::addField);
     }
 
-    private static void value(FileDescriptorProto.Builder file, String type, String name, int number) {
-        for (EnumDescriptorProto.Builder each : file.getEnumTypeBuilderList()) {
-            if (each.getName().equals(type)) {
-                each.addValue(
-                        EnumValueDescriptorProto.newBuilder().setName(name).setNumber(number));
-            }
-        }
+    private static void value(List<EnumDescriptorProto.Builder> enums, String type, String name, int number) {
+        enums.stream()
+                .filter(each -> each.getName().equals(type))
+                .forEach(each -> each.addValueBuilder().setName(name).setNumber(number));
     }
 
     private static FieldDescriptorProto.Builder field(String name, int number, FieldDescriptorProto.Type type) {

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /// The paths under which etcd's API is served as JSON.
 public final class EtcdRoutes {
     private final List<JsonRoute> all = new ArrayList<>();
-    private final EtcdDescriptors etcdDescriptors = new EtcdDescriptors(JetcdProto.getDescriptor());
+    private final FileDescriptor extended = new EtcdDescriptors(JetcdProto.getDescriptor()).file();
 
     private EtcdRoutes() {
         kv();
@@ -122,13 +122,7 @@ public final class EtcdRoutes {
     }
 
     private void add(String path, String service, String call, String messages, MethodType type) {
-        all.add(JsonRoute.of(
-                path,
-                "etcdserverpb." + service,
-                call,
-                type,
-                etcdDescriptors.message(messages + "Request"),
-                etcdDescriptors.message(messages + "Response")));
+        other(path, extended, "etcdserverpb." + service, call, messages, type);
     }
 
     private void other(

@@ -60,18 +60,12 @@ public final class NewerFields {
     /// Builds the status response with the storage version, the quota, and a downgrade status that
     /// says no downgrade is running.
     public static StatusResponse status(StatusResponse.Builder response, long quotaBytes) {
-        UnknownFieldSet.Builder fields = UnknownFieldSet.newBuilder()
-                .addField(
-                        STORAGE_VERSION,
-                        Field.newBuilder().addLengthDelimited(DATABASE_VERSION).build())
-                .addField(
-                        DOWNGRADE_INFO,
-                        Field.newBuilder().addLengthDelimited(ByteString.EMPTY).build());
+        response.setUnknownFields(field(STORAGE_VERSION, DATABASE_VERSION))
+                .mergeUnknownFields(field(DOWNGRADE_INFO, ByteString.EMPTY));
         if (quotaBytes > 0) {
-            fields.addField(
-                    QUOTA_BYTES, Field.newBuilder().addVarint(quotaBytes).build());
+            response.mergeUnknownFields(field(QUOTA_BYTES, quotaBytes));
         }
-        return response.setUnknownFields(fields.build()).build();
+        return response.build();
     }
 
     static boolean isLeaseTarget(io.etcd.jetcd.api.Compare compare) {
@@ -118,19 +112,13 @@ public final class NewerFields {
 
     /// Returns a message that encodes as etcd's `AuthStatusResponse`.
     public static Empty authStatus(ResponseHeader header, AuthState auth) {
-        UnknownFieldSet.Builder fields = UnknownFieldSet.newBuilder()
-                .addField(
-                        STATUS_HEADER,
-                        Field.newBuilder()
-                                .addLengthDelimited(header.toByteString())
-                                .build())
-                .addField(
-                        STATUS_REVISION,
-                        Field.newBuilder().addVarint(auth.revision()).build());
+        Empty.Builder response = Empty.newBuilder()
+                .setUnknownFields(field(STATUS_HEADER, header.toByteString()))
+                .mergeUnknownFields(field(STATUS_REVISION, auth.revision()));
         if (auth.isEnabled()) {
-            fields.addField(STATUS_ENABLED, Field.newBuilder().addVarint(1).build());
+            response.mergeUnknownFields(field(STATUS_ENABLED, 1));
         }
-        return Empty.newBuilder().setUnknownFields(fields.build()).build();
+        return response.build();
     }
 
     /// The fields of etcd's `DowngradeRequest`.
@@ -144,23 +132,12 @@ public final class NewerFields {
 
     /// Adds the revision up to which keys were hashed.
     public static HashKVResponse hashed(HashKVResponse.Builder response, long revision) {
-        return response.setUnknownFields(UnknownFieldSet.newBuilder()
-                        .addField(
-                                HASH_REVISION,
-                                Field.newBuilder().addVarint(revision).build())
-                        .build())
-                .build();
+        return response.setUnknownFields(field(HASH_REVISION, revision)).build();
     }
 
     /// Adds the storage version.
     public static SnapshotResponse snapshot(SnapshotResponse.Builder response) {
-        return response.setUnknownFields(UnknownFieldSet.newBuilder()
-                        .addField(
-                                SNAPSHOT_VERSION,
-                                Field.newBuilder()
-                                        .addLengthDelimited(DATABASE_VERSION)
-                                        .build())
-                        .build())
+        return response.setUnknownFields(field(SNAPSHOT_VERSION, DATABASE_VERSION))
                 .build();
     }
 
@@ -169,11 +146,7 @@ public final class NewerFields {
     /// `coordination.proto`.
     public static LeaseKeepAliveResponse renewed(LeaseKeepAliveResponse.Builder response, long takenRevision) {
         if (takenRevision > 0) {
-            response.setUnknownFields(UnknownFieldSet.newBuilder()
-                    .addField(
-                            SessionNews.TAKEN_REVISION_FIELD_NUMBER,
-                            Field.newBuilder().addVarint(takenRevision).build())
-                    .build());
+            response.setUnknownFields(field(SessionNews.TAKEN_REVISION_FIELD_NUMBER, takenRevision));
         }
         return response.build();
     }
@@ -186,32 +159,27 @@ public final class NewerFields {
     /// Builds a watch response that is marked as a fragment, which means that the next response
     /// continues it.
     public static WatchResponse fragment(WatchResponse.Builder response) {
-        return response.setUnknownFields(UnknownFieldSet.newBuilder()
-                        .addField(
-                                WATCH_FRAGMENT, Field.newBuilder().addVarint(1).build())
-                        .build())
-                .build();
+        return response.setUnknownFields(field(WATCH_FRAGMENT, 1)).build();
     }
 
     /// Returns a message that encodes as etcd's `LeaseLeasesResponse`.
     public static Empty leases(ResponseHeader header, List<GrantedLease> granted) {
-        Field.Builder leases = Field.newBuilder();
+        var fields = field(LEASES_HEADER, header.toByteString()).toBuilder();
         for (GrantedLease each : granted) {
-            ByteString lease = UnknownFieldSet.newBuilder()
-                    .addField(LEASE_ID, Field.newBuilder().addVarint(each.id()).build())
-                    .build()
-                    .toByteString();
-            leases.addLengthDelimited(lease);
+            fields.mergeLengthDelimitedField(
+                    LEASES_LEASE, field(LEASE_ID, each.id()).toByteString());
         }
-        return Empty.newBuilder()
-                .setUnknownFields(UnknownFieldSet.newBuilder()
-                        .addField(
-                                LEASES_HEADER,
-                                Field.newBuilder()
-                                        .addLengthDelimited(header.toByteString())
-                                        .build())
-                        .addField(LEASES_LEASE, leases.build())
-                        .build())
+        return Empty.newBuilder().setUnknownFields(fields.build()).build();
+    }
+
+    private static UnknownFieldSet field(int number, long value) {
+        Field field = Field.newBuilder().addVarint(value).build();
+        return UnknownFieldSet.newBuilder().addField(number, field).build();
+    }
+
+    private static UnknownFieldSet field(int number, ByteString value) {
+        return UnknownFieldSet.newBuilder()
+                .mergeLengthDelimitedField(number, value)
                 .build();
     }
 }

@@ -14,7 +14,6 @@ import io.althing.store.data.ByteReader;
 import io.althing.store.data.ByteWriter;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 
@@ -133,10 +132,6 @@ final class AuthRecords {
 
     static UserRole role(byte[] record) throws InvalidProtocolBufferException {
         var role = io.etcd.jetcd.api.Role.parseFrom(record);
-        List<RangePermission> rangePermissions = new ArrayList<>();
-        for (var each : role.getKeyPermissionList()) {
-            rangePermissions.add(permission(each));
-        }
         List<Long> derived = role.getUnknownFields().getField(DERIVATION).getVarintList();
         var sorted = new UserRole(
                 role.getName().toStringUtf8(),
@@ -144,8 +139,8 @@ final class AuthRecords {
                 limits(role.getUnknownFields()),
                 derived.size() == 2 ? new UserRole.Derivation(derived.getFirst().intValue(), derived.getLast()) : null,
                 0);
-        for (RangePermission rangePermission : rangePermissions) {
-            sorted = sorted.with(rangePermission);
+        for (var each : role.getKeyPermissionList()) {
+            sorted = sorted.with(permission(each));
         }
         return sorted;
     }

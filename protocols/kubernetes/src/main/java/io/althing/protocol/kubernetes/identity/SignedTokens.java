@@ -37,7 +37,7 @@ import java.util.function.Supplier;
 /// While authentication is off, the key is no secret. A token then only selects an identity with
 /// fewer permissions than a client without a token has, and it ends when authentication is turned
 /// on. Thread-safe.
-public final class SignedTokens {
+public record SignedTokens(Supplier<AuthState> auth, Supplier<ClusterTime> clock, LocalObjects objects) {
     /// The audience of the tokens that this API accepts.
     static final String AUDIENCE = "https://kubernetes.default.svc";
 
@@ -81,16 +81,6 @@ public final class SignedTokens {
                     Long.parseLong(all.path(ACCESS_TOKEN).asText("0")));
             return isForTests ? Caller.ANONYMOUS : Caller.of(issuer, proof);
         }
-    }
-
-    private final Supplier<AuthState> auth;
-    private final Supplier<ClusterTime> clock;
-    private final LocalObjects objects;
-
-    public SignedTokens(Supplier<AuthState> auth, Supplier<ClusterTime> clock, LocalObjects objects) {
-        this.auth = auth;
-        this.clock = clock;
-        this.objects = objects;
     }
 
     /// Issues a token for a user of the cluster. Changing the user's password revokes the token.

@@ -35,7 +35,7 @@ import java.util.stream.Stream;
 
 /// Serves `kubectl exec`, `cp` and `port-forward`. The member authorizes a session, and relays the
 /// messages of the client's WebSocket to the agent of the pod, which interprets them.
-public final class PodSessions {
+public record PodSessions(ProtocolContext context, Authorization authorization) {
     private static final System.Logger LOG = System.getLogger(PodSessions.class.getName());
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
     private static final String ADMISSION = "admissionregistration.k8s.io";
@@ -43,14 +43,6 @@ public final class PodSessions {
 
     @Limit(of = "ports in one request of port-forward", per = Limit.Per.REQUEST, beyond = "refused")
     private static final int PORTS_MAX = 32;
-
-    private final ProtocolContext context;
-    private final Authorization authorization;
-
-    public PodSessions(ProtocolContext context, Authorization authorization) {
-        this.context = context;
-        this.authorization = authorization;
-    }
 
     public List<ResourceHandler> handlers() {
         return Stream.of("exec", "portforward")

@@ -28,7 +28,7 @@ import java.util.concurrent.TimeUnit;
 
 /// Sends the responses of lists and watches. Both apply backpressure: they read more only after the
 /// client has accepted what was sent.
-public final class CollectionReads {
+public record CollectionReads(Member member, Authorization authorization) {
     @Limit(
             of = "time of a Kubernetes watch",
             per = Limit.Per.REQUEST,
@@ -41,14 +41,6 @@ public final class CollectionReads {
     private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int ELECTIONS_WITHOUT_LEADER_MAX = 3;
     private static final byte[] COMMA = {','};
-
-    private final Member member;
-    private final Authorization authorization;
-
-    public CollectionReads(Member member, Authorization authorization) {
-        this.member = member;
-        this.authorization = authorization;
-    }
 
     static ListOptions options(KubernetesCall call, ResourcePath path) {
         String fields = call.parameter("fieldSelector");

@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// Handles the health endpoints, which probes, load balancers and clients call to check a member.
 record ProbeCalls(Member member) {
@@ -21,34 +23,22 @@ record ProbeCalls(Member member) {
                         (call, _) -> nodes(call),
                         "/v2/core/cluster/node/list",
                         "/v3/admin/core/cluster/node/list"),
-                NacosRoute.open(
-                        "GET",
-                        call -> CompletableFuture.completedFuture(ok(call)),
+                probe(
+                        call -> ok(call),
                         "/v1/console/health/liveness",
                         "/v2/console/health/liveness",
                         "/v3/console/health/liveness",
                         "/v3/admin/core/state/liveness"),
-                NacosRoute.open(
-                        "GET",
-                        call -> CompletableFuture.completedFuture(
-                                isReady() ? ok(call) : NacosHttpResponse.text(503, "the cluster has no leader")),
+                probe(
+                        call -> isReady() ? ok(call) : NacosHttpResponse.text(503, "the cluster has no leader"),
                         "/v1/console/health/readiness",
                         "/v2/console/health/readiness",
                         "/v3/console/health/readiness",
                         "/v3/admin/core/state/readiness"),
-                NacosRoute.open(
-                        "GET",
-                        _ -> CompletableFuture.completedFuture(
-                                NacosHttpResponse.json(status()).withStatus(isReady() ? 200 : 503)),
-                        "/actuator/health"),
-                NacosRoute.open(
-                        "GET",
-                        call -> CompletableFuture.completedFuture(call.respond(state())),
-                        "/v1/console/server/state",
-                        "/v3/admin/core/state"),
-                NacosRoute.open(
-                        "GET",
-                        call -> CompletableFuture.completedFuture(call.respond(metrics())),
+                probe(_ -> NacosHttpResponse.json(status()).withStatus(isReady() ? 200 : 503), "/actuator/health"),
+                probe(call -> call.respond(state()), "/v1/console/server/state", "/v3/admin/core/state"),
+                probe(
+                        call -> call.respond(metrics()),
                         "/v1/ns/operator/metrics",
                         "/v2/ns/operator/metrics",
                         "/v3/admin/ns/ops/metrics")));
@@ -101,5 +91,9 @@ record ProbeCalls(Member member) {
         var metrics = new LinkedHashMap<>(status());
         metrics.put("server", "althing");
         return metrics;
+    }
+
+    private static Stream<NacosRoute> probe(Function<NacosHttpRequest, NacosHttpResponse> respond, String... paths) {
+        return NacosRoute.open("GET", call -> CompletableFuture.completedFuture(respond.apply(call)), paths);
     }
 }

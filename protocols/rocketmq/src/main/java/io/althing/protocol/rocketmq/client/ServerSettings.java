@@ -23,7 +23,7 @@ import java.util.concurrent.CompletionException;
 
 /// Completes the settings that a gRPC client sends with the values that the server decides, such as
 /// retry policies and size limits.
-public final class ServerSettings {
+public record ServerSettings(MessagingAccess access) {
     private static final int SEND_ATTEMPTS = 3;
     private static final int RECEIVE_BATCH_SIZE = 32;
 
@@ -43,12 +43,6 @@ public final class ServerSettings {
     /// The maximum number of retry delays sent to a client. A group's delays stop growing after
     /// this many attempts, and clients repeat the last delay of the list.
     private static final int DELAYS_MAX = 31;
-
-    private final MessagingAccess access;
-
-    public ServerSettings(MessagingAccess access) {
-        this.access = access;
-    }
 
     CompletableFuture<Settings> complete(ClientCall client, Settings settings) {
         return switch (settings.getPubSubCase()) {

@@ -40,7 +40,12 @@ import org.jspecify.annotations.Nullable;
 
 /// Handles receive requests, which deliver messages to consumers. If there are no messages, a
 /// request waits for them.
-public final class ReceiveRequests {
+public record ReceiveRequests(
+        MessagingAccess access,
+        ClientSessions sessions,
+        ServerSettings settings,
+        MemoryPool responseMemory,
+        CountedFailures failures) {
     /// The limit for the size of the messages in one response.
     private static final int BYTES_MAX = 2 << 20;
 
@@ -60,25 +65,6 @@ public final class ReceiveRequests {
 
     /// How long before the request's deadline the wait ends, so that the response arrives in time.
     private static final long DEADLINE_MARGIN_MILLIS = 500;
-
-    private final MessagingAccess access;
-    private final ClientSessions sessions;
-    private final ServerSettings settings;
-    private final MemoryPool responseMemory;
-    private final CountedFailures failures;
-
-    public ReceiveRequests(
-            MessagingAccess access,
-            ClientSessions sessions,
-            ServerSettings settings,
-            MemoryPool responseMemory,
-            CountedFailures failures) {
-        this.failures = failures;
-        this.access = access;
-        this.sessions = sessions;
-        this.settings = settings;
-        this.responseMemory = responseMemory;
-    }
 
     /// Serves a receive request, and completes the call on success and on failure. Call this in the
     /// gRPC handler itself.

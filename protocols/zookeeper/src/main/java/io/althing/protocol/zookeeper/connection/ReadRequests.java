@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
 /// Responds to the reads of one connection, and sets their watches. A read has two steps. The first
 /// reads the tree, has no side effects, and may run on any thread. The second runs on the event
 /// loop, sets the watches, and returns the response.
-final class ReadRequests {
+record ReadRequests(Credentials credentials, ConnectionWatches watches) {
     /// Signals that a read failed, and carries the ZooKeeper error code for the response.
     private static final class RefusedException extends Exception {
         private static final long serialVersionUID = 1L;
@@ -100,15 +100,6 @@ final class ReadRequests {
     private static final long CHILDREN_BYTES_MAX = 32 << 20;
 
     private static final int CHILD_OVERHEAD_BYTES = 40;
-
-    private final Credentials credentials;
-    private final ConnectionWatches watches;
-
-    ReadRequests(Credentials credentials, ConnectionWatches watches) {
-
-        this.credentials = credentials;
-        this.watches = watches;
-    }
 
     /// Returns whether a request may set watches.
     static boolean setsWatches(Request request) {
