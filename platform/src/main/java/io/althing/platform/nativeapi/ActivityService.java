@@ -9,15 +9,14 @@ import io.althing.api.v1.LookActivityRequest;
 import io.althing.api.v1.LookActivityResponse;
 import io.althing.api.v1.SlowRequest;
 import io.althing.api.v1.UserUsage;
-import io.althing.node.Member;
 import io.althing.node.metrics.WriteLatencyMetrics.Timestamps;
+import io.althing.platform.ProtocolContext;
 import io.althing.platform.activity.HotKeys;
 import io.althing.platform.activity.SlowRequests;
 import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.grpc.ByteStrings;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.platform.usage.LimitUse;
-import io.althing.platform.usage.UserMeters;
 import io.althing.store.auth.UserLimits;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
@@ -27,17 +26,11 @@ import org.jspecify.annotations.Nullable;
 /// Implements `althing.v1.Activity`, which reports slow requests, hot keys, each user's usage, and
 /// what the features know about their clients.
 final class ActivityService extends ActivityGrpc.ActivityImplBase {
-    private final Member member;
-    private final SlowRequests slow;
-    private final HotKeys hot;
-    private final UserMeters users;
+    private final ProtocolContext context;
     private final List<RunningFeature> features;
 
-    ActivityService(Member member, SlowRequests slow, HotKeys hot, UserMeters users, List<RunningFeature> features) {
-        this.member = member;
-        this.slow = slow;
-        this.hot = hot;
-        this.users = users;
+    ActivityService(ProtocolContext context, List<RunningFeature> features) {
+        this.context = context;
         this.features = features;
     }
 
@@ -58,14 +51,16 @@ final class ActivityService extends ActivityGrpc.ActivityImplBase {
     }
 
     private LookActivityResponse look() {
-        HotKeys.Report report = hot.report(System.nanoTime());
+        SlowRequests slow = context.slowRequests();
+        HotKeys.Report report = context.hotKeys().report(System.nanoTime());
         var response = LookActivityResponse.newBuilder()
                 .setSlowMillis(TimeUnit.NANOSECONDS.toMillis(slow.slowNanos()))
                 .setSlowTotal(slow.total())
                 .setCounted(report.requests())
                 .setCountedSeconds(report.seconds());
         features.forEach(feature -> feature.describeActivity(response));
-        List<Timestamps> batches = member.metrics().writeLatencyMetrics.slowBatches();
+        List<Timestamps> batches =
+                context.member().metrics().writeLatencyMetrics.slowBatches();
         slow.entries().forEach(each -> response.addSlow(message(each, batches)));
         for (HotKeys.Entry each : report.keys()) {
             response.addHot(HotKey.newBuilder()
@@ -74,7 +69,8 @@ final class ActivityService extends ActivityGrpc.ActivityImplBase {
                     .setError(each.error())
                     .setWritesPercent(each.writesPercent()));
         }
-        users.recentUse()
+        context.userMeters()
+                .recentUse()
                 .forEach(user -> response.addUsers(UserUsage.newBuilder()
                         .setUser(user.getKey())
                         .addAllLimits(user.getValue().stream()

@@ -46,8 +46,7 @@ final class NativeProtocol implements Protocol, ActivitySource {
         this.context = context;
         this.features = features;
         Member member = context.member();
-        this.activity =
-                new ActivityService(member, context.slowRequests(), context.hotKeys(), context.userMeters(), features);
+        this.activity = new ActivityService(context, features);
         List<BindableService> all = new ArrayList<>(List.of(
                 new MembersService(member, context.timers(), InstantSource.system()),
                 activity,

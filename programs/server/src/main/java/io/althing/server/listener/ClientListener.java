@@ -22,6 +22,7 @@ import io.althing.server.console.ClusterOverview;
 import io.althing.server.console.ConsoleHandler;
 import io.althing.server.limit.ConnectionLimits;
 import io.althing.server.limit.ConnectionMemory;
+import io.althing.server.limit.InboundBudget;
 import io.althing.server.telemetry.AlthingMetrics;
 import io.althing.server.telemetry.BackupMetrics;
 import io.althing.server.telemetry.EtcdMetrics;
@@ -203,7 +204,8 @@ public final class ClientListener implements AutoCloseable {
                         .thenApply(ClientTls::certificates);
             }
         });
-        GrpcPorts ports = new GrpcPorts(config, loops, tls, connectionLimits, tracing, calls, protocols, httpRules);
+        var budget = new InboundBudget(member.memory(HeapShare.INBOUND));
+        var ports = new GrpcPorts(config, loops, tls, connectionLimits, tracing, calls, budget, protocols, httpRules);
         for (String url : config.urls().listenClient()) {
             Peer.Endpoint endpoint = Peer.Endpoint.of(url);
             servers.add(ports.open(

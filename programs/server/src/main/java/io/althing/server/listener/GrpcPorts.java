@@ -34,7 +34,16 @@ import org.jspecify.annotations.Nullable;
 
 /// Opens gRPC ports, all with the same limits. These are the client port and the gRPC ports of
 /// individual protocols.
-final class GrpcPorts {
+record GrpcPorts(
+        ServerConfig config,
+        EventLoopGroup loops,
+        @Nullable ClientTls tls,
+        ConnectionLimits connectionLimits,
+        @Nullable Tracing tracing,
+        GrpcMetrics calls,
+        InboundBudget budget,
+        RunningProtocols protocols,
+        HttpRules httpRules) {
     /// A gRPC message may exceed `--max-request-bytes` by this many bytes, as in etcd.
     private static final int MESSAGE_OVERHEAD_BYTES = 512 << 10;
 
@@ -53,36 +62,6 @@ final class GrpcPorts {
     /// A connection that has had no call for this many minutes is closed. Clients reconnect when
     /// they need to.
     private static final long IDLE_MINUTES_MAX = 5;
-
-    private final ServerConfig config;
-    private final EventLoopGroup loops;
-    private final @Nullable ClientTls tls;
-    private final ConnectionLimits connectionLimits;
-    private final @Nullable Tracing tracing;
-    private final GrpcMetrics calls;
-    private final InboundBudget budget;
-    private final RunningProtocols protocols;
-    private final HttpRules httpRules;
-
-    GrpcPorts(
-            ServerConfig config,
-            EventLoopGroup loops,
-            @Nullable ClientTls tls,
-            ConnectionLimits connectionLimits,
-            @Nullable Tracing tracing,
-            GrpcMetrics calls,
-            RunningProtocols protocols,
-            HttpRules httpRules) {
-        this.httpRules = httpRules;
-        this.protocols = protocols;
-        this.config = config;
-        this.loops = loops;
-        this.tls = tls;
-        this.connectionLimits = connectionLimits;
-        this.tracing = tracing;
-        this.calls = calls;
-        this.budget = new InboundBudget(protocols.context().member().memory(HeapShare.INBOUND));
-    }
 
     /// Opens one port and starts serving it.
     ///

@@ -46,37 +46,28 @@ final class PluginService extends ProviderGrpc.ProviderImplBase {
 
     @Override
     public void configureProvider(ConfigureProvider.Request request, StreamObserver<ConfigureProvider.Response> out) {
+        var answer = ConfigureProvider.Response.newBuilder();
         var errors = errorsOf(() -> provider.configure(WireValues.decode(
                 request.getConfig(), provider.schema().provider().type())));
-        send(
-                out,
-                ConfigureProvider.Response.newBuilder()
-                        .addAllDiagnostics(errors)
-                        .build());
+        send(out, answer.addAllDiagnostics(errors).build());
     }
 
     @Override
     public void validateResourceConfig(
             ValidateResourceConfig.Request request, StreamObserver<ValidateResourceConfig.Response> out) {
         String type = request.getTypeName();
+        var answer = ValidateResourceConfig.Response.newBuilder();
         var errors = errorsOf(() -> provider.validateResource(type, decode(type, request.getConfig())));
-        send(
-                out,
-                ValidateResourceConfig.Response.newBuilder()
-                        .addAllDiagnostics(errors)
-                        .build());
+        send(out, answer.addAllDiagnostics(errors).build());
     }
 
     @Override
     public void validateDataResourceConfig(
             ValidateDataResourceConfig.Request request, StreamObserver<ValidateDataResourceConfig.Response> out) {
         String type = request.getTypeName();
+        var answer = ValidateDataResourceConfig.Response.newBuilder();
         var errors = errorsOf(() -> provider.validateDataSource(type, decode(type, request.getConfig())));
-        send(
-                out,
-                ValidateDataResourceConfig.Response.newBuilder()
-                        .addAllDiagnostics(errors)
-                        .build());
+        send(out, answer.addAllDiagnostics(errors).build());
     }
 
     @Override

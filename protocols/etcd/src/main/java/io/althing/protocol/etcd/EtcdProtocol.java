@@ -1,7 +1,6 @@
 package io.althing.protocol.etcd;
 
 import io.althing.node.Member;
-import io.althing.node.encryption.FileCipher;
 import io.althing.platform.Protocol;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.grpc.JsonRoute;
@@ -33,12 +32,7 @@ public final class EtcdProtocol implements Protocol {
         this.context = context;
         this.options = options;
         context.waitingCalls().register("etcd_line", context.member().metrics().lockQueueWaits);
-        this.snapshots = new SnapshotService(
-                context.member(),
-                () -> context.find(FileCipher.class).orElse(FileCipher.NONE),
-                temporary,
-                context.backgroundExecutor(),
-                context.threads("snapshot"));
+        this.snapshots = new SnapshotService(context, temporary);
     }
 
     @Override
@@ -48,14 +42,7 @@ public final class EtcdProtocol implements Protocol {
         List<ServerServiceDefinition> services = List.of(
                 new KvService(context, options).definition(),
                 new EtcdLeaseService(member, context.cacheFirstReads()).definition(),
-                new WatchService(
-                                member,
-                                context.userMeters(),
-                                options,
-                                context.watchExecutor(),
-                                context.timers(),
-                                context.revocations())
-                        .definition(),
+                new WatchService(context, options).definition(),
                 new ClusterService(member, options, InstantSource.system()).bindService(),
                 new MaintenanceService(context, options, snapshots).definition(),
                 new AuthService(member, context.passwordHasher(), new EtcdLogins(context)).definition(),

@@ -3,6 +3,7 @@ package io.althing.protocol.etcd;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.node.encryption.FileCipher;
+import io.althing.platform.ProtocolContext;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.scope.ScopedThreads;
 import io.althing.protocol.etcd.message.EtcdErrors;
@@ -28,7 +29,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
@@ -50,25 +50,23 @@ final class SnapshotService implements AutoCloseable {
     private final Member member;
     private final Supplier<FileCipher> cipher;
     private final Path temporary;
+
+    /// Writes the files, one after the other.
     private final Executor backgroundExecutor;
+
     private final ExecutorService sendExecutor;
     private final Semaphore permits = new Semaphore(OPEN_MAX);
     private final AtomicLong number = new AtomicLong();
 
     /// @param temporary the directory for the temporary files. Existing snapshot files in it are
     ///     deleted
-    /// @param backgroundExecutor writes the files, one after the other
-    SnapshotService(
-            Member member,
-            Supplier<FileCipher> cipher,
-            Path temporary,
-            Executor backgroundExecutor,
-            ThreadFactory threads) {
-        this.member = member;
-        this.cipher = cipher;
+    SnapshotService(ProtocolContext context, Path temporary) {
+        this.member = context.member();
+        this.cipher = () -> context.find(FileCipher.class).orElse(FileCipher.NONE);
         this.temporary = temporary;
-        this.backgroundExecutor = backgroundExecutor;
-        this.sendExecutor = ScopedThreads.fixed("snapshot", 1, new LinkedBlockingQueue<>(), threads);
+        this.backgroundExecutor = context.backgroundExecutor();
+        this.sendExecutor =
+                ScopedThreads.fixed("snapshot", 1, new LinkedBlockingQueue<>(), context.threads("snapshot"));
         deleteOldFiles();
     }
 

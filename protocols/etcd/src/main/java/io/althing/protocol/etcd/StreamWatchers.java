@@ -1,10 +1,10 @@
 package io.althing.protocol.etcd;
 
 import io.althing.node.Member;
+import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.error.RequestException;
-import io.althing.platform.read.Revocations;
 import io.althing.platform.usage.WatchCounter;
 import io.althing.protocol.etcd.message.EtcdErrors;
 import io.althing.protocol.etcd.message.NewerFields;
@@ -120,25 +120,18 @@ final class StreamWatchers implements AutoCloseable {
     private long nextId;
     private boolean isProgressRequested;
 
-    StreamWatchers(
-            Member member,
-            WatchCounter counter,
-            WatchResponses responses,
-            ScheduledExecutorService timers,
-            long progressMillis,
-            Revocations revocations,
-            WatchOutput call) {
+    StreamWatchers(ProtocolContext context, WatchResponses responses, long progressMillis, WatchOutput call) {
         this.caller = AuthenticationInterceptor.currentCaller();
         this.tokenError = AuthenticationInterceptor.tokenError();
-        this.member = member;
+        this.member = context.member();
         this.memory = member.memory(HeapShare.WATCHES).open(caller);
-        this.counter = counter;
+        this.counter = context.userMeters().watchCounter();
         this.responses = responses;
-        this.timers = timers;
+        this.timers = context.timers();
         this.progressMillis = progressMillis;
         this.call = call;
         this.checkedAuth = member.store().auth();
-        this.endChecks = revocations.onChange(() -> call.enqueue(this::cancelRevoked));
+        this.endChecks = context.revocations().onChange(() -> call.enqueue(this::cancelRevoked));
         member.metrics().watchStreams.incrementAndGet();
     }
 
