@@ -8,7 +8,7 @@ import javax.crypto.SecretKey;
 import javax.crypto.spec.GCMParameterSpec;
 
 /// Authenticated encryption. A sealed value is the nonce, the encrypted bytes and the tag. It can
-/// be opened only with the same `place`, so that nobody can move it to another name.
+/// be opened only with the same `place`, so that it cannot be moved to another name.
 public final class AesGcm {
     public static final int NONCE_BYTES = 12;
     private static final int TAG_BYTES = 16;

@@ -174,8 +174,8 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
             all.add(Finding.about("permission", CLUSTER)
                     .unknown(
                             "master keys, services, topics, consumers and the limits of users were not checked",
-                            "log in as a user with READ on the key althing/metrics, such as root; the members must run with"
-                                    + " --enable-grpc-gateway"));
+                            "log in as a user with READ on the key althing/metrics, such as root; the members must"
+                                    + " run with --enable-grpc-gateway"));
         }
         var anonymous =
                 AnonymousAccess.of(members.stream().map(MemberReport::metrics).toList());
@@ -197,8 +197,8 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
                                 "its master key " + MetricsSample.valueOf(labels, "master_key")
                                         + " is wrong or missing, so it cannot decrypt data of "
                                         + MetricsSample.valueOf(labels, "needed_by"),
-                                "copy that key from another member or from your own copy into the file of --secret-keys;"
-                                        + " event=master_key_unusable in its log has the details"));
+                                "copy that key from another member or from your own copy into the file of"
+                                        + " --secret-keys; event=master_key_unusable in its log has the details"));
             }
             String name = metrics.label(CURRENT_KEY, "master_key");
             if (!name.isEmpty()) {

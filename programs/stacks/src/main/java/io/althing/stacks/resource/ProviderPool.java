@@ -130,7 +130,7 @@ public final class ProviderPool implements AutoCloseable {
         return provider;
     }
 
-    /// Asks all providers to stop, and does not wait, so that a frozen provider delays nobody.
+    /// Asks all providers to stop, and does not wait, so that a frozen provider delays no other.
     /// It takes no lock, because a call that hangs may hold the lock.
     public void stop() {
         started.forEach(each -> Thread.startVirtualThread(each::stop));
