@@ -12,6 +12,7 @@ import io.althing.store.Store;
 import io.althing.store.StoreView;
 import io.althing.store.auth.Caller;
 import io.althing.store.cluster.AppliedPosition;
+import io.althing.store.cluster.AuditRecord;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
@@ -284,7 +285,15 @@ public final class SoloMember implements Member, AutoCloseable {
         write(
                 List.of(
                         new MembershipChange.Add(id, urls, true, 1),
-                        new MembershipChange.Publish(id, name, urls, List.of(), name, FeatureLevel.NEWEST, modules)),
+                        new MembershipChange.Publish(
+                                id,
+                                name,
+                                urls,
+                                List.of(),
+                                name,
+                                FeatureLevel.NEWEST,
+                                modules,
+                                AuditRecord.RETENTION_MILLIS_DEFAULT)),
                 written::complete);
         written.join();
     }

@@ -6,6 +6,7 @@ import io.althing.store.data.KeyspaceUsage;
 import io.althing.store.data.Limit;
 import io.althing.store.encoding.KeyspaceId;
 import io.althing.store.share.FairShares;
+import java.time.Duration;
 import java.util.Map;
 
 /// The limits on the data of each feature. A feature that is full refuses growth, and does not
@@ -16,7 +17,14 @@ import java.util.Map;
 ///     for none. The default is at most half of `bytesMax`
 /// @param sharedBytes the most that all features with a default quota get together
 /// @param auditRetentionMillis the time for which the audit log keeps a record
-public record StorageQuota(long bytesMax, Map<String, Long> featureBytes, long sharedBytes, long auditRetentionMillis) {
+/// @param teamHistory the age up to which a cluster with teams keeps the long histories of features
+///     beyond their size. A team that writes too much in that time is refused instead
+public record StorageQuota(
+        long bytesMax,
+        Map<String, Long> featureBytes,
+        long sharedBytes,
+        long auditRetentionMillis,
+        Duration teamHistory) {
     public static final StorageQuota NONE = new StorageQuota(0);
 
     /// The name of the audit log in `featureBytes`.
@@ -80,7 +88,8 @@ public record StorageQuota(long bytesMax, Map<String, Long> featureBytes, long s
                 bytesMax,
                 featureBytes,
                 2 * Math.clamp(bytesMax, 0, Long.MAX_VALUE / 2),
-                AuditRecord.RETENTION_MILLIS_DEFAULT);
+                AuditRecord.RETENTION_MILLIS_DEFAULT,
+                Duration.ofHours(1));
     }
 
     /// Creates a quota with the defaults for all features.
@@ -88,8 +97,8 @@ public record StorageQuota(long bytesMax, Map<String, Long> featureBytes, long s
         this(bytesMax, Map.of());
     }
 
-    public StorageQuota withAuditRetention(long millis) {
-        return new StorageQuota(bytesMax, featureBytes, sharedBytes, millis);
+    public StorageQuota withRetention(long auditMillis, Duration history) {
+        return new StorageQuota(bytesMax, featureBytes, sharedBytes, auditMillis, history);
     }
 
     /// Returns the current quota of a keyspace in bytes, or 0 if it has none.

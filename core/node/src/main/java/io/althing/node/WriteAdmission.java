@@ -1,9 +1,11 @@
 package io.althing.node;
 
 import io.althing.node.condition.DiskReserveUse;
+import io.althing.store.StoreUsage;
 import io.althing.store.StoreView;
 import io.althing.store.account.StoredBytesLimit;
 import io.althing.store.auth.UserLimit;
+import io.althing.store.auth.UserLimits;
 import io.althing.store.auth.UserPermissions;
 import io.althing.store.cluster.AuditAction;
 import io.althing.store.cluster.AuditRecord;
@@ -18,7 +20,10 @@ import io.althing.store.command.RangeQuery;
 import io.althing.store.data.KeyspaceUsage;
 import io.althing.store.data.Limit;
 import io.althing.store.memory.MemoryPool;
+import io.althing.store.module.StateMachineModule;
+import io.althing.store.module.WorkClass;
 import io.althing.store.share.FairShares;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +63,7 @@ public record WriteAdmission(
     @Limit(
             of = "percentage of the audit log for all failed logins, or for one owner's refusals",
             per = Limit.Per.OWNER,
-            beyond = "not recorded")
+            beyond = "not recorded; one owner's failed logins get half of what the others leave")
     private static final int REJECTIONS_PERCENT = 25;
 
     /// Creates a check that does not know about earlier writes to full disks.
@@ -110,16 +115,50 @@ public record WriteAdmission(
         return isAuditLogFull(command) ? Failure.AUDIT_LOG_FULL : null;
     }
 
-    /// Returns the user whose write must be refused, because it puts keys while the user has too
+    /// Returns the user whose write must be refused, because it adds versions while the user has too
     /// many old versions. Returns null if the write may go on. Even an overwrite is refused,
     /// because its old version stays until a compaction.
     public @Nullable String userOverLimit(Command command) {
         Command asked = command instanceof Command.Audited audited ? audited.command() : command;
         return asked instanceof Command.Authenticated(var user, var _, var _, var plain)
-                        && isFull(user)
-                        && putBytes(plain) > 0
+                        && (isFull(user) && putBytes(plain) > 0 || exceedsHistory(user, plain))
                 ? user
                 : null;
+    }
+
+    /// Returns the age up to which long histories are kept beyond their size.
+    public Duration guaranteedHistory() {
+        boolean isGuaranteed = store.auth().hasTeams()
+                && store.auth().isEnabled()
+                && !store.fullDisks().refusesNewData();
+        return isGuaranteed ? quota.teamHistory() : Duration.ZERO;
+    }
+
+    /// Returns whether a command writes to a long history in which its user has too many versions.
+    /// Only the [guaranteed][#guaranteedHistory] versions can exceed the size of the history, so
+    /// the refusal ends after that time.
+    private boolean exceedsHistory(String user, Command command) {
+        if (command instanceof Command.Batch(var commands)) {
+            return commands.stream().anyMatch(each -> exceedsHistory(user, each));
+        }
+        if (!store.auth().hasTeams()
+                || !(command instanceof Command.ModuleRequest request)
+                || !(store.usage().module(request.module()) instanceof StateMachineModule module)
+                || module.history().isChargedToUsers()) {
+            return false;
+        }
+        StoreUsage usage = store.usage();
+        long limit = store.auth().permissions(user).limits().get(UserLimit.STORED_BYTES);
+        long oldBytes = usage.oldBytesOfAccount(accountOf(user), module.number());
+        if (limit == UserLimits.UNLIMITED
+                || oldBytes <= limit
+                || guaranteedHistory().isZero()) {
+            return false;
+        }
+        long freeBytes = module.history().bytesMaxWithTeams(quota.bytesMax(usage.of(module.number()), usage));
+        // Renewals and releases go on for longer, but they leave old versions too.
+        boolean hasReserve = !request.takesSpace() || module.workClass(request) == WorkClass.LIVENESS;
+        return oldBytes - freeBytes - limit > (hasReserve ? limit / 2 : 0);
     }
 
     /// Returns whether a command must be refused, because it needs a record in an audit log that
@@ -136,7 +175,11 @@ public record WriteAdmission(
         }
         var usage = store.usage().ofAudit(user, action, auditRetentionMillis());
         long rejectionBytesMax = quota.auditBytesMax() / 100 * REJECTIONS_PERCENT;
-        boolean isShareFull = action.isRefusal() && rejectionBytesMax > 0 && usage.ownBytes() >= rejectionBytesMax;
+        boolean isShareFull = action.isRefusal()
+                && rejectionBytesMax > 0
+                && (action.isFailedLogin()
+                        ? FairShares.isHalfReached(rejectionBytesMax, usage.failedLoginBytes(), usage.ownBytes())
+                        : usage.ownBytes() >= rejectionBytesMax);
         // Expired records are deleted by the next record, so they must not keep it out.
         return !usage.hasExpired() && (isShareFull || !quota.hasAuditSpace(usage.bytes(), usage.ownBytes()));
     }
@@ -174,11 +217,12 @@ public record WriteAdmission(
         };
     }
 
+    /// Returns the longest retention of all members, so that one wrong flag deletes no records.
     /// Version 1.0 cannot read a command with another retention than the default.
     private long auditRetentionMillis() {
         return store.membership().featureLevel() < FeatureLevel.SECOND
                 ? AuditRecord.RETENTION_MILLIS_DEFAULT
-                : quota.auditRetentionMillis();
+                : Math.max(quota.auditRetentionMillis(), store.membership().auditRetentionMillis());
     }
 
     private GrowthLimit limitOf(Command.ModuleRequest request, String user) {

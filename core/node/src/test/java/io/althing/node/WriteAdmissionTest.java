@@ -24,6 +24,7 @@ import io.althing.store.memory.MemoryPool;
 import io.althing.store.memory.MemoryPools;
 import io.althing.store.module.ScriptModule;
 import io.althing.store.module.StateMachineModules;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -206,7 +207,7 @@ class WriteAdmissionTest {
         store.apply(1, ++index, AuditRecord.RETENTION_MILLIS_DEFAULT + 1, List.of(put("time", 1)));
         store.publish();
         assertThat(admission.isAuditLogFull(release.apply("ann"))).isFalse();
-        var longer = quota.withAuditRetention(2 * AuditRecord.RETENTION_MILLIS_DEFAULT);
+        var longer = quota.withRetention(2 * AuditRecord.RETENTION_MILLIS_DEFAULT, Duration.ZERO);
         assertThat(new WriteAdmission(longer, leases, store, SELF).isAuditLogFull(release.apply("ann")))
                 .isTrue();
     }
@@ -214,7 +215,8 @@ class WriteAdmissionTest {
     @Test
     void auditRecordsExpireAfterTheConfiguredTimeFromTheSecondLevelOn() {
         long yearMillis = 365 * 86_400_000L;
-        var admission = new WriteAdmission(StorageQuota.NONE.withAuditRetention(yearMillis), leases, store, SELF);
+        var admission =
+                new WriteAdmission(StorageQuota.NONE.withRetention(yearMillis, Duration.ZERO), leases, store, SELF);
         Command change = audited("ann", put("a", 1));
         assertThat(admission.limited(change)).isEqualTo(change);
 
@@ -225,7 +227,7 @@ class WriteAdmissionTest {
         assertThat(auditPlacesAfter(admission.limited(change), 1_000 + yearMillis))
                 .containsExactly(2L, 3L);
 
-        var shorter = new WriteAdmission(StorageQuota.NONE.withAuditRetention(500), leases, store, SELF);
+        var shorter = new WriteAdmission(StorageQuota.NONE.withRetention(500, Duration.ZERO), leases, store, SELF);
         assertThat(auditPlacesAfter(shorter.limited(change), 1_499 + yearMillis))
                 .containsExactly(3L, 4L);
     }
@@ -234,7 +236,7 @@ class WriteAdmissionTest {
         store.apply(1, ++index, timeMillis, List.of(command));
         store.publish();
         var places = new ArrayList<Long>();
-        store.readAuditLog(0, (place, _) -> places.add(place));
+        store.auditLog().read(0, (place, _) -> places.add(place));
         return places;
     }
 
@@ -405,14 +407,33 @@ class WriteAdmissionTest {
         Map.of(AuditAction.LOGIN_FAILED, Caller.ANONYMOUS, AuditAction.REFUSED, Caller.of("ann"))
                 .forEach((type, caller) -> {
                     long beforeBytes = store.usage().auditBytes();
-                    Command record = new Command.RecordAudit(new AuditAction(type, "ann", ""))
-                            .onBehalfOf(caller.withOrigin(new RequestOrigin(1, SELF, "")));
-                    for (int i = 0; i < 100 && !admission.isAuditLogFull(record); i++) {
-                        apply(record);
+                    for (int i = 0; i < 100; i++) {
+                        Command record = new Command.RecordAudit(new AuditAction(type, "user" + i, ""))
+                                .onBehalfOf(caller.withOrigin(new RequestOrigin(1, SELF, "")));
+                        if (!admission.isAuditLogFull(record)) {
+                            apply(record);
+                        }
                     }
                     assertThat(store.usage().auditBytes() - beforeBytes).isBetween(2_500L, 2_700L);
                 });
         assertThat(admission.isAuditLogFull(audited("ann", FIRST.request("put a 1"))))
                 .isFalse();
+    }
+
+    @Test
+    void theFailedLoginsOfAllUsersOfATeamLeaveSpaceForThoseOfOthers() {
+        apply(new Command.RaiseFeatureLevel(FeatureLevel.SECOND));
+        apply(new AuthChange.PutTeam("shop", true, List.of(), List.of(), List.of()));
+        addUsers();
+        var admission =
+                new WriteAdmission(new StorageQuota(0, Map.of(StorageQuota.AUDIT, 10_000L)), leases, store, SELF);
+        Function<String, Command> failure =
+                user -> new Command.RecordAudit(new AuditAction(AuditAction.LOGIN_FAILED, user, ""))
+                        .onBehalfOf(Caller.ANONYMOUS.withOrigin(new RequestOrigin(1, SELF, "")));
+        for (int i = 0; i < 100 && !admission.isAuditLogFull(failure.apply("shop-" + i)); i++) {
+            apply(failure.apply("shop-" + i));
+        }
+        assertThat(admission.isAuditLogFull(failure.apply("shop-new"))).isTrue();
+        assertThat(admission.isAuditLogFull(failure.apply("bob"))).isFalse();
     }
 }

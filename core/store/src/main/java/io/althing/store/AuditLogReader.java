@@ -17,7 +17,14 @@ public final class AuditLogReader {
     ///
     /// @param ownBytes the part that belongs to the user who was asked for
     /// @param hasExpired whether the next record will delete old records
-    public record Usage(long bytes, long ownBytes, boolean hasExpired) {}
+    public record Usage(long bytes, long ownBytes, long failedLoginBytes, boolean hasExpired) {}
+
+    /// The record with which a team took the name of a deleted team. Earlier records and changes
+    /// with that name belong to the deleted team.
+    public record TeamStart(long place, long atMillis) {
+        /// The start of a team whose name was not used before.
+        static final TeamStart FIRST = new TeamStart(0, 0);
+    }
 
     /// To read the audit log, a caller needs read permission for this key range. The range need not
     /// contain any key.
@@ -34,13 +41,32 @@ public final class AuditLogReader {
         boolean visit(long place, AuditRecord record);
     }
 
-    private AuditLogReader() {}
+    private final Engine engine;
+    private final AuditLogWriter writer;
+
+    AuditLogReader(Engine engine, AuditLogWriter writer) {
+        this.engine = engine;
+        this.writer = writer;
+    }
+
+    public TeamStart startOfTeam(String name) {
+        return writer.startOfTeam(name);
+    }
 
     /// Passes the published records to the visitor, the oldest first.
     ///
     /// @param from the sequence number of the first record to read
-    public static void read(Engine engine, long from, Visitor visitor) {
-        try (var cursor = engine.scan(Column.META, MetaRows.auditKey(from), MetaRows.auditTo())) {
+    public void read(long from, Visitor visitor) {
+        visit(engine.scan(Column.META, MetaRows.auditKey(from), MetaRows.auditTo()), visitor);
+    }
+
+    /// Works like [#read], but begins below a sequence number and reads the newest first.
+    public void readBackwards(long before, Visitor visitor) {
+        visit(engine.scanBackwards(Column.META, MetaRows.auditKey(0), MetaRows.auditKey(before)), visitor);
+    }
+
+    private static void visit(Engine.Cursor cursor, Visitor visitor) {
+        try (cursor) {
             boolean isWanted = true;
             while (isWanted && cursor.next()) {
                 isWanted = visitor.visit(MetaRows.auditPlace(cursor.key()), AuditRecord.decode(cursor.value()));

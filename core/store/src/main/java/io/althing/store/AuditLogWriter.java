@@ -12,11 +12,12 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// Writes the audit log as rows of the engine's meta column, numbered from 1. The records are not
 /// ordinary keys, because a change of users must not raise the revision that etcd clients see.
 ///
-/// Only [#bytes] and [#usage] may be called by other threads than the apply thread.
+/// Only the apply thread may call [#add].
 final class AuditLogWriter {
     /// What a record counts in addition to its size. This keeps the heap for the entries below a
     /// quarter of the quota.
@@ -33,20 +34,24 @@ final class AuditLogWriter {
         /// The results of [#shareName] for those against whom the records count.
         final List<String> names;
 
-        long bytes;
-
         Share(List<String> names) {
             this.names = names;
         }
     }
 
-    private static final Comparator<Share> OLDEST = Comparator.comparingLong(share -> share.entries.getFirst().place);
-
-    private static final Comparator<Share> MOST_THEN_OLDEST =
-            Comparator.<Share>comparingInt(share -> -share.entries.size()).thenComparing(OLDEST);
+    private static final Comparator<Share> MOST_THEN_OLDEST = Comparator.<Share>comparingInt(
+                    share -> -share.entries.size())
+            .thenComparingLong(share -> share.entries.getFirst().place);
 
     /// The shares, by their names.
     private final TreeMap<String, Share> shares = new TreeMap<>();
+
+    /// The shares, by the place of their first record. An administrator can cause any number of
+    /// shares, so a write must not search them.
+    private final TreeMap<Long, Share> byAge = new TreeMap<>();
+
+    private final TreeMap<String, Long> bytesByName = new TreeMap<>();
+    private final TreeMap<String, AuditLogReader.TeamStart> teamStarts = new TreeMap<>();
 
     private int count;
     private long bytes;
@@ -59,7 +64,7 @@ final class AuditLogWriter {
 
     static AuditLogWriter load(Engine engine) {
         var writer = new AuditLogWriter();
-        AuditLogReader.read(engine, 0, (place, record) -> {
+        new AuditLogReader(engine, writer).read(0, (place, record) -> {
             writer.remember(place, record, record.encode().length);
             return true;
         });
@@ -68,29 +73,51 @@ final class AuditLogWriter {
 
     /// Refused requests have shares of their own, so that they do not count against the changes of
     /// the same user. So have the sign-ins of each user, which members send in their own name.
-    /// All failed logins have one share together.
+    /// Failed logins count against the user whose name was tried.
     private static String shareName(String owner, AuditAction action, boolean isKeptByTime) {
-        if (action.isFailedLogin()) {
-            return AuditAction.LOGIN_FAILED;
-        }
         if (isKeptByTime && action.type().equals(SIGN_IN)) {
             return SIGN_IN + " " + action.subject();
         }
-        return action.isRefusal() ? AuditAction.REFUSED + " " + owner : owner;
+        return action.isRefusal() ? action.type() + " " + owner : owner;
+    }
+
+    private static List<String> shareNames(AuditRecord record) {
+        AuditAction action = record.action();
+        if (action.isFailedLogin()) {
+            // All users that an administrator can add begin with the name of the team and a hyphen.
+            String prefix = action.subject().split("-", 2)[0] + "-";
+            return List.of(action.type(), shareName(action.subject(), action, true), shareName(prefix, action, true));
+        }
+        boolean isOfTeam = !record.team().isEmpty() && !record.user().equals(User.ROOT);
+        String owner = isOfTeam ? new Team(record.team()).ownRole() : record.user();
+        // A team's record counts against its user too, because another team may pay for that user.
+        return record.storedMillis() == 0
+                ? List.of(shareName(owner, action, false))
+                : List.of(shareName(owner, action, true), shareName(record.user(), action, true));
+    }
+
+    private void charge(Share share, long change) {
+        bytes += change;
+        for (String name : new TreeSet<>(share.names)) {
+            bytesByName.merge(name, change, Long::sum);
+            bytesByName.remove(name, 0L);
+        }
     }
 
     private void remember(long place, AuditRecord record, int encodedBytes) {
-        boolean isOfTeam = !record.team().isEmpty() && !record.user().equals(User.ROOT);
-        String owner = isOfTeam ? new Team(record.team()).ownRole() : record.user();
+        AuditAction action = record.action();
+        if (action.type().equals("team.delete")
+                || action.type().equals("team.add") && teamStarts.containsKey(action.subject())) {
+            teamStarts.put(
+                    action.subject(),
+                    new AuditLogReader.TeamStart(place, record.origin().atMillis()));
+        }
         var entry = new Entry(place, record.storedMillis(), encodedBytes + OVERHEAD_BYTES);
-        // A team's record counts against its user too, because another team may pay for that user.
-        List<String> names = entry.storedMillis == 0
-                ? List.of(shareName(owner, record.action(), false))
-                : List.of(shareName(owner, record.action(), true), shareName(record.user(), record.action(), true));
+        List<String> names = shareNames(record);
         var share = shares.computeIfAbsent(String.join("\n", names), _ -> new Share(names));
         share.entries.addLast(entry);
-        share.bytes += entry.bytes;
-        bytes += entry.bytes;
+        byAge.put(share.entries.getFirst().place, share);
+        charge(share, entry.bytes);
         count++;
         next = place + 1;
         if (firstStoredMillis == 0) {
@@ -107,10 +134,10 @@ final class AuditLogWriter {
         rows.write(MetaRows.auditKey(next), encoded);
         remember(next, record, encoded.length);
         if (record.storedMillis() == 0 && count > AuditLogReader.RECORDS_MAX) {
-            deleteFirst(MOST_THEN_OLDEST, rows);
+            deleteFirst(Collections.min(shares.values(), MOST_THEN_OLDEST), rows);
         }
         for (int i = 0; i < DELETIONS_MAX && hasExpired(expiredMillis); i++) {
-            deleteFirst(OLDEST, rows);
+            deleteFirst(byAge.sequencedValues().getFirst(), rows);
         }
     }
 
@@ -118,35 +145,40 @@ final class AuditLogWriter {
         if (firstStoredMillis == 0) {
             return false;
         }
-        long storedMillis = Collections.min(shares.values(), OLDEST).entries.getFirst().storedMillis;
+        long storedMillis = byAge.sequencedValues().getFirst().entries.getFirst().storedMillis;
         return (storedMillis == 0 ? firstStoredMillis : storedMillis) <= expiredMillis;
     }
 
-    private void deleteFirst(Comparator<Share> order, RowWriter rows) {
-        Share share = Collections.min(shares.values(), order);
+    private void deleteFirst(Share share, RowWriter rows) {
         Entry entry = share.entries.removeFirst();
         rows.write(MetaRows.auditKey(entry.place), null);
-        share.bytes -= entry.bytes;
-        bytes -= entry.bytes;
+        byAge.remove(entry.place);
+        charge(share, -entry.bytes);
         count--;
         if (share.entries.isEmpty()) {
-            shares.values().remove(share);
+            shares.remove(String.join("\n", share.names));
+        } else {
+            byAge.put(share.entries.getFirst().place, share);
         }
+    }
+
+    synchronized AuditLogReader.TeamStart startOfTeam(String name) {
+        return teamStarts.getOrDefault(name, AuditLogReader.TeamStart.FIRST);
     }
 
     synchronized long bytes() {
         return bytes;
     }
 
-    /// Returns the size of the log, and of the shares to which such an action can be added.
+    /// Returns the size of the log, and the largest amount of such actions that an owner has.
     ///
     /// @param owners a user, and its team
     synchronized AuditLogReader.Usage usage(List<String> owners, AuditAction action, long expiredMillis) {
-        var names = owners.stream().map(owner -> shareName(owner, action, true)).toList();
-        long ownBytes = shares.values().stream()
-                .filter(share -> !Collections.disjoint(share.names, names))
-                .mapToLong(share -> share.bytes)
-                .sum();
-        return new AuditLogReader.Usage(bytes, ownBytes, hasExpired(expiredMillis));
+        long ownBytes = owners.stream()
+                .mapToLong(owner -> bytesByName.getOrDefault(shareName(owner, action, true), 0L))
+                .max()
+                .orElse(0);
+        return new AuditLogReader.Usage(
+                bytes, ownBytes, bytesByName.getOrDefault(AuditAction.LOGIN_FAILED, 0L), hasExpired(expiredMillis));
     }
 }

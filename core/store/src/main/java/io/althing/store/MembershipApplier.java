@@ -56,13 +56,18 @@ final class MembershipApplier {
         MemberRecord known = now.member(publish.id());
         MemberRecord member =
                 known == null ? MemberRecord.notStarted(publish.id(), publish.peerUrls(), VotingStatus.VOTER) : known;
-        return done(now.withPublished(
-                member,
+        // The peer URLs stay unchanged, because only operators change them.
+        return done(now.with(new MemberRecord(
+                member.id(),
                 publish.name(),
+                member.peerUrls(),
                 publish.clientUrls(),
                 publish.directory(),
+                member.votingStatus(),
+                member.replaces(),
                 publish.featureLevel(),
-                publish.modules()));
+                publish.modules(),
+                publish.auditRetentionMillis())));
     }
 
     private @Nullable Failure replace(MembershipState now, MembershipChange.Replace replace) {

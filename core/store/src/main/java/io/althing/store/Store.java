@@ -441,8 +441,8 @@ public final class Store implements StoreView, KeyReads, AutoCloseable {
     }
 
     @Override
-    public void readAuditLog(long from, AuditLogReader.Visitor visitor) {
-        AuditLogReader.read(engine, from, visitor);
+    public AuditLogReader auditLog() {
+        return new AuditLogReader(engine, pendingState.audit);
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.althing.store.module.StateMachineModule;
 import io.althing.store.module.StateMachineModules;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Tells how much space the keyspaces and the users of a store use. All calls are cheap.
 public final class StoreUsage {
@@ -64,6 +65,16 @@ public final class StoreUsage {
                         || module.history().isChargedToUsers());
     }
 
+    /// Returns the size of an account's old versions in one keyspace.
+    public long oldBytesOfAccount(long account, int keyspace) {
+        return oldVersions.bytesOfAccount(account, each -> each == keyspace);
+    }
+
+    /// Returns the module with a number, or null if this member does not have it.
+    public @Nullable StateMachineModule module(int number) {
+        return modules.find(number);
+    }
+
     /// Returns the size of the audit log, as it counts against its quota.
     public long auditBytes() {
         return audit.bytes();
@@ -71,10 +82,11 @@ public final class StoreUsage {
 
     /// Returns the size of the audit log, and how much of it counts against this action of a user.
     public AuditLogReader.Usage ofAudit(String user, AuditAction action, long retentionMillis) {
-        return audit.usage(
-                List.of(user, state.authState().payerOf(user)),
-                action,
-                state.time().millis() - retentionMillis);
+        var auth = state.authState();
+        List<String> owners = action.isFailedLogin()
+                ? List.of(action.subject(), auth.ownerOfName(action.subject()) + "-")
+                : List.of(user, auth.payerOf(user));
+        return audit.usage(owners, action, state.time().millis() - retentionMillis);
     }
 
     private KeyspaceUsage of(KeyspaceState keyspace, String name) {

@@ -177,11 +177,8 @@ public interface StoreView {
     /// and the caller must close it.
     ChangeScan scanChanges(int keyspace);
 
-    /// Reads the audit log, the oldest record first. This reads from the disk, so do not call it on
-    /// a thread that others wait for.
-    ///
-    /// @param from the sequence number of the first record to read
-    void readAuditLog(long from, AuditLogReader.Visitor visitor);
+    /// Returns the audit log. Its reads use the disk, so avoid a thread that others wait for.
+    AuditLogReader auditLog();
 
     /// Opens a snapshot of the latest state, which the caller can copy while writes continue. The
     /// caller must close it.

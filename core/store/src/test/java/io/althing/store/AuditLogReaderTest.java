@@ -43,7 +43,7 @@ class AuditLogReaderTest {
 
     private TreeMap<Long, AuditRecord> records() {
         TreeMap<Long, AuditRecord> records = new TreeMap<>();
-        AuditLogReader.read(store.engine(), 0, (place, record) -> {
+        store.auditLog().read(0, (place, record) -> {
             records.put(place, record);
             return true;
         });

@@ -2,6 +2,7 @@ package io.althing.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.store.cluster.AuditRecord;
 import io.althing.store.cluster.MemberRecord;
 import io.althing.store.cluster.MemberRecord.VotingStatus;
 import io.althing.store.cluster.MembershipState;
@@ -80,7 +81,8 @@ class StoreMembershipTest {
                         VotingStatus.VOTER,
                         0,
                         2,
-                        List.of()));
+                        List.of(),
+                        AuditRecord.RETENTION_MILLIS_DEFAULT));
         assertThat(store.revision()).as("members are no part of the keyspace").isOne();
     }
 

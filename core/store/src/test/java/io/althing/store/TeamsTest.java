@@ -10,6 +10,7 @@ import io.althing.store.auth.Team;
 import io.althing.store.auth.User;
 import io.althing.store.auth.UserLimit;
 import io.althing.store.auth.UserLimits;
+import io.althing.store.cluster.AuditRecord;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.cluster.RequestOrigin;
 import io.althing.store.command.AuthChange;
@@ -93,7 +94,17 @@ class TeamsTest {
     void theNodeOfALaterMemberBelongsToNoTeam() {
         grant("shop:writer", "node/shop-", "session/shop-");
 
-        done("", new MembershipChange.Publish(7, "shop-1", List.of("http://a:1"), List.of(), "d", 2, List.of()));
+        done(
+                "",
+                new MembershipChange.Publish(
+                        7,
+                        "shop-1",
+                        List.of("http://a:1"),
+                        List.of(),
+                        "d",
+                        2,
+                        List.of(),
+                        AuditRecord.RETENTION_MILLIS_DEFAULT));
 
         assertThat(Stream.of("node/shop-1", "session/shop-1", "node/shop-2"))
                 .filteredOn(key -> mayWrite("shop-app", key))
@@ -297,7 +308,7 @@ class TeamsTest {
         assertThat(signIn("sso.eve", 5)).isNull();
         List<String> teams = new ArrayList<>();
 
-        store.readAuditLog(0, (_, record) -> !record.user().equals("sso.eve") || teams.add(record.team()));
+        store.auditLog().read(0, (_, record) -> !record.user().equals("sso.eve") || teams.add(record.team()));
 
         assertThat(teams).containsExactly("shop", "", "shop", "bank", "bank");
     }
@@ -341,11 +352,12 @@ class TeamsTest {
         done("shop-boss", new AuthChange.DeleteUser("shop-app"));
         List<String> ofShop = new ArrayList<>();
 
-        store.readAuditLog(
-                0,
-                (_, record) -> !record.team().equals("shop")
-                        || ofShop.add(
-                                record.action().type() + " " + record.action().subject()));
+        store.auditLog()
+                .read(
+                        0,
+                        (_, record) -> !record.team().equals("shop")
+                                || ofShop.add(record.action().type() + " "
+                                        + record.action().subject()));
 
         assertThat(ofShop)
                 .containsExactly(

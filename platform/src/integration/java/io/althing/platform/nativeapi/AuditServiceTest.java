@@ -8,15 +8,22 @@ import com.google.protobuf.UnknownFieldSet;
 import io.althing.api.v1.AuditFilter;
 import io.althing.api.v1.AuditGrpc;
 import io.althing.api.v1.AuditRecord;
+import io.althing.api.v1.ChangesGrpc;
 import io.althing.api.v1.ExportAuditRequest;
 import io.althing.api.v1.ListAuditRequest;
 import io.althing.api.v1.ListAuditResponse;
+import io.althing.api.v1.ListChangesRequest;
+import io.althing.api.v1.ListChangesResponse;
 import io.althing.platform.SoloMember;
 import io.althing.platform.TestOptions;
 import io.althing.protocol.etcd.EtcdOptions;
+import io.althing.store.auth.Caller;
 import io.althing.store.cluster.AuditAction;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.cluster.RequestOrigin;
 import io.althing.store.command.Command;
+import io.althing.store.encoding.MetaRows;
+import io.althing.store.engine.Column;
 import io.etcd.jetcd.api.AuthEnableRequest;
 import io.etcd.jetcd.api.AuthGrpc;
 import io.etcd.jetcd.api.AuthRoleAddRequest;
@@ -34,6 +41,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -245,5 +253,44 @@ class AuditServiceTest {
                                 .build())
                         .getToken());
         return headers;
+    }
+
+    /// A call that read the damaged first record would fail.
+    @Test
+    void theChangesOfATeamAreListedWithoutReadingOlderRecords() {
+        addTeam();
+        var old = new io.althing.store.cluster.AuditRecord(
+                "", new RequestOrigin(1, 1, ""), new AuditAction("old", "", ""), "", 1);
+        var engine = fixture.member().store().engine();
+        var batch = engine.newBatch();
+        batch.put(Column.META, MetaRows.auditKey(1), new byte[] {9});
+        batch.put(Column.META, MetaRows.auditKey(2), old.encode());
+        engine.write(batch);
+
+        assertThat(changesOfAnn("").getChangesList())
+                .anyMatch(each -> each.getAction().equals("user.grant"));
+    }
+
+    @Test
+    void aPageOfChangesExaminesOnlyAPartOfAFloodOfRecords() {
+        addTeam();
+        fixture.member().write(new Command.RaiseFeatureLevel(FeatureLevel.SECOND), _ -> {});
+        Command record = new Command.RecordAudit(new AuditAction("flood", "", ""))
+                .onBehalfOf(Caller.of("root").withOrigin(new RequestOrigin(System.currentTimeMillis(), 1, "")));
+        var done = new CompletableFuture<Object>();
+        fixture.member().write(Collections.nCopies(10_001, record), done::complete);
+        done.join();
+
+        var first = changesOfAnn("");
+        assertThat(first.getChangesList()).isEmpty();
+        var second = changesOfAnn(first.getNextPage());
+        assertThat(second.getChangesList()).anyMatch(each -> each.getAction().equals("user.grant"));
+        assertThat(second.getNextPage()).isEmpty();
+    }
+
+    private ListChangesResponse changesOfAnn(String page) {
+        return ChangesGrpc.newBlockingStub(fixture.channel())
+                .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(token("ann")))
+                .list(ListChangesRequest.newBuilder().setPage(page).build());
     }
 }

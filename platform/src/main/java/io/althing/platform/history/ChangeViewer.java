@@ -37,8 +37,8 @@ final class ChangeViewer {
     private final List<Team> ownTeams;
     private final boolean isAuditor;
 
-    /// When those of the caller's teams were added whose names a deleted team had before. The
-    /// history of the deleted team is hidden.
+    /// When each of the caller's teams took the name of a deleted team, or 0. The history of the
+    /// deleted team is hidden.
     private final Map<String, Long> addedMillis = new TreeMap<>();
 
     /// @param selectedTeam the only team whose changes are wanted; empty for all
@@ -52,15 +52,9 @@ final class ChangeViewer {
                 .ofUser(Objects.requireNonNullElse(scope.caller().user(), ""));
         this.isAuditor = scope.may(ReadPermission.of(AuditLogReader.PERMISSION_RANGE));
         if (!ownTeams.isEmpty() && !scope.may(ReadPermission.ROOT)) {
-            scope.store().readAuditLog(0, (_, record) -> {
-                String type = record.action().type();
-                String team = record.action().subject();
-                if (type.equals("team.delete") && ownTeams.contains(new Team(team))
-                        || type.equals("team.add") && addedMillis.containsKey(team)) {
-                    addedMillis.put(team, record.origin().atMillis());
-                }
-                return true;
-            });
+            ownTeams.forEach(team -> addedMillis.put(
+                    team.name(),
+                    scope.store().auditLog().startOfTeam(team.name()).atMillis()));
         }
     }
 

@@ -8,6 +8,7 @@ import io.althing.store.data.ByteReader;
 import io.althing.store.data.ByteWriter;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.ChangeAuthor;
+import io.althing.store.data.Limit;
 import io.althing.store.query.ChangeScan;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -22,7 +23,15 @@ import org.jspecify.annotations.Nullable;
 final class RecentChanges {
     private static final Duration DEFAULT_PERIOD = Duration.ofMinutes(15);
 
-    private record AuditedChange(long place, PastChange change) {}
+    @Limit(
+            of = "audit records that one page of changes examines",
+            per = Limit.Per.REQUEST,
+            beyond = "the page is shorter, and has a token for the next")
+    private static final int RECORDS_MAX = 10_000;
+
+    /// @param change null for the first record that was not examined, at which the page must end
+    private record AuditedChange(
+            long place, long atMillis, @Nullable PastChange change) {}
 
     private final ChangeViewer viewer;
     private final ListChangesRequest request;
@@ -32,7 +41,9 @@ final class RecentChanges {
     private final long sinceMillis;
 
     /// The audit log continues below this sequence number.
-    private long auditPlace;
+    private final long auditPlace;
+
+    private int examinedRecords;
 
     RecentChanges(ChangeViewer viewer, List<ChangeSource> sources, ListChangesRequest request, long nowMillis) {
         if (request.getPeriodMillis() < 0) {
@@ -71,21 +82,22 @@ final class RecentChanges {
                         .filter(each -> each.change != null)
                         .max(Comparator.comparingLong(each -> each.atMillis))
                         .orElse(null);
-                if (newest == null && audited.isEmpty()) {
+                AuditedChange record = audited.peekFirst();
+                if (newest == null && record == null) {
                     return response.build();
-                } else if (!budget.hasSpace()) {
+                } else if (budget.hasSpace()
+                        && newest != null
+                        && (record == null || newest.atMillis >= record.atMillis)) {
+                    newest.take();
+                } else if (budget.hasSpace() && record != null && record.change instanceof PastChange change) {
+                    audited.removeFirst();
+                    add(change);
+                } else {
                     var token =
-                            new ByteWriter(128).writeLong(sinceMillis).writeLong(audited.isEmpty() ? 0 : auditPlace);
+                            new ByteWriter(128).writeLong(sinceMillis).writeLong(record == null ? 0 : record.place + 1);
                     readers.forEach(each -> token.writeBytes(each.position));
                     return response.setNextPage(viewer.seal(Bytes.wrap(token.toByteArray())))
                             .build();
-                } else if (newest != null
-                        && (audited.isEmpty()
-                                || newest.atMillis >= audited.getFirst().change.getAtMillis())) {
-                    newest.take();
-                } else {
-                    auditPlace = audited.getFirst().place;
-                    add(audited.removeFirst().change);
                 }
             }
         } finally {
@@ -101,17 +113,21 @@ final class RecentChanges {
     /// Returns the newest matching records, at most one more than a page can have.
     private ArrayDeque<AuditedChange> readAuditLog() {
         var newest = new ArrayDeque<AuditedChange>();
-        viewer.scope.store().readAuditLog(0, (place, record) -> {
-            if (place < auditPlace
-                    && record.origin().atMillis() >= sinceMillis
-                    && viewer.show(record) instanceof PastChange change
-                    && isWanted(change)) {
-                newest.addFirst(new AuditedChange(place, change));
-                if (newest.size() > budget.limit + 1) {
-                    newest.removeLast();
-                }
+        var store = viewer.scope.store();
+        store.auditLog().readBackwards(auditPlace, (place, record) -> {
+            long atMillis = record.origin().atMillis();
+            if (++examinedRecords > RECORDS_MAX) {
+                newest.add(new AuditedChange(place, atMillis, null));
+                return false;
             }
-            return place < auditPlace;
+            if (atMillis < sinceMillis) {
+                // The clock of one member may be wrong. Only the stored times are in order.
+                return record.storedMillis() == 0 || store.time().dateOf(record.storedMillis()) >= sinceMillis;
+            }
+            if (viewer.show(record) instanceof PastChange change && isWanted(change)) {
+                newest.add(new AuditedChange(place, atMillis, change));
+            }
+            return newest.size() <= budget.limit;
         });
         return newest;
     }

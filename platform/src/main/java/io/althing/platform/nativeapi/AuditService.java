@@ -33,8 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
+import java.util.function.BiPredicate;
 
 /// Implements `althing.v1.Audit`, which reads the audit log. Its quota keeps the log so small
 /// that a request may scan all of it.
@@ -61,19 +60,18 @@ final class AuditService extends AuditGrpc.AuditImplBase {
         read(AuthenticationInterceptor.currentCaller(), call, (store, isVisible) -> {
             int limit = PageLimit.of(request.getLimit());
             long before = request.getBefore() <= 0 ? Long.MAX_VALUE : request.getBefore();
-            ArrayDeque<Supplier<AuditRecord>> last = new ArrayDeque<>();
+            var last = new ArrayDeque<AuditRecord>();
             var actions = new TreeSet<String>();
-            store.readAuditLog(0, (place, record) -> {
-                if (request.getBefore() <= 0 && isVisible.test(record.team())) {
-                    actions.add(record.action().type());
-                }
-                if (place < before && isVisible.test(record.team()) && matches(request.getFilter(), record)) {
-                    last.addFirst(() -> message(place, record));
-                    if (last.size() > limit + 1) {
-                        last.removeLast();
+            store.auditLog().readBackwards(before, (place, record) -> {
+                if (isVisible.test(record.team(), place)) {
+                    if (request.getBefore() <= 0) {
+                        actions.add(record.action().type());
+                    }
+                    if (last.size() <= limit && matches(request.getFilter(), record)) {
+                        last.add(message(place, record));
                     }
                 }
-                return place < before;
+                return last.size() <= limit || request.getBefore() <= 0;
             });
             boolean hasMore = last.size() > limit;
             if (hasMore) {
@@ -82,7 +80,7 @@ final class AuditService extends AuditGrpc.AuditImplBase {
             UnaryResponses.complete(
                     call,
                     ListAuditResponse.newBuilder()
-                            .addAllRecords(last.stream().map(Supplier::get).toList())
+                            .addAllRecords(last)
                             .setMore(hasMore)
                             .addAllActions(actions)
                             .build());
@@ -120,12 +118,12 @@ final class AuditService extends AuditGrpc.AuditImplBase {
             }
         }
 
-        private void send(StoreView store, Predicate<String> isVisible) {
+        private void send(StoreView store, BiPredicate<String, Long> isVisible) {
             do {
                 isPaused = false;
-                store.readAuditLog(next, (place, record) -> {
+                store.auditLog().read(next, (place, record) -> {
                     isPaused = !out.isReady();
-                    if (!isPaused && isVisible.test(record.team()) && matches(filter, record)) {
+                    if (!isPaused && isVisible.test(record.team(), place) && matches(filter, record)) {
                         out.onNext(message(place, record));
                     }
                     next = isPaused ? place : place + 1;
@@ -141,12 +139,14 @@ final class AuditService extends AuditGrpc.AuditImplBase {
         }
     }
 
-    /// @param reader gets the store, and a test whether the caller may read the records of a team
-    private void read(Caller caller, StreamObserver<?> call, BiConsumer<StoreView, Predicate<String>> reader) {
+    /// @param reader gets the store, and a test whether the caller may read a team's record at a place
+    private void read(Caller caller, StreamObserver<?> call, BiConsumer<StoreView, BiPredicate<String, Long>> reader) {
         UnaryResponses.whenLinearizable(member, call, store -> {
             Failure failure = store.authorizer().checkRead(caller, AuditLogReader.PERMISSION_RANGE);
             List<Team> own = store.auth().teams().ofUser(Objects.requireNonNullElse(caller.user(), ""));
-            Predicate<String> isVisible = team -> failure == null || own.contains(new Team(team));
+            BiPredicate<String, Long> isVisible = (team, place) -> failure == null
+                    || own.contains(new Team(team))
+                            && place >= store.auditLog().startOfTeam(team).place();
             RequestErrors.throwIfFailed(own.isEmpty() || caller.isAnonymous() ? failure : null);
             CompletableFuture<Boolean> done = reads.submit(caller, 0, () -> {
                 try {

@@ -5,7 +5,10 @@ import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
 import io.althing.store.cluster.AuditAction;
 import io.althing.store.data.Limit;
+import io.althing.store.share.FairShares;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -15,13 +18,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Anyone who reaches a port can cause these records, and they stay for months. So of the failures
 /// with the same protocol, user and address, only the 1st, 2nd, 4th, 8th and so on are recorded.
-/// The member also has a budget, with which it writes at most 13,200 records in 90 days.
+/// Each team, each other user, and all unknown names together also have a budget, with which a
+/// member writes at most 13,200 records in 90 days. So a flood hides no attack on another owner.
 public final class LoginAudit {
     @Limit(
-            of = "burst of audit records for failed logins at a member",
-            per = Limit.Per.CLUSTER,
-            beyond = "one in 10 minutes, which counts the others",
-            unshared = "the callers are unknown")
+            of = "burst of audit records for failed logins of one team or user at a member",
+            per = Limit.Per.OWNER,
+            beyond = "one in 10 minutes, which counts the others")
     static final int BURST_MAX = 200;
 
     static final long REFILL_NANOS = TimeUnit.MINUTES.toNanos(10);
@@ -30,10 +33,22 @@ public final class LoginAudit {
     private static final long FORGET_NANOS = TimeUnit.HOURS.toNanos(1);
 
     private static final int SOURCES_MAX = 1_000;
+    private static final String UNKNOWN = "(unknown)";
 
-    private record Source(String protocol, String user, String address) {}
+    private record Source(String owner, String protocol, String user, String address) {}
 
     private record Failures(long count, long lastNanos) {}
+
+    private static final class Budget {
+        /// The time at which the budget allows a whole burst again.
+        long refilledNanos;
+
+        long omitted;
+
+        Budget(long nowNanos) {
+            this.refilledNanos = nowNanos;
+        }
+    }
 
     private final Supplier<AuthState> auth;
     private final LongSupplier nanoTime;
@@ -43,18 +58,14 @@ public final class LoginAudit {
     @GuardedBy("this")
     private final LinkedHashMap<Source, Failures> sources = new LinkedHashMap<>();
 
-    /// The time at which the budget allows a whole burst again.
+    /// The budgets, by the name from [AuthState#payerOf].
     @GuardedBy("this")
-    private long refilledNanos;
-
-    @GuardedBy("this")
-    private long omitted;
+    private final Map<String, Budget> budgets = new HashMap<>();
 
     public LoginAudit(Supplier<AuthState> auth, LongSupplier nanoTime, RefusalAudit.Writer writer) {
         this.auth = auth;
         this.nanoTime = nanoTime;
         this.writer = writer;
-        this.refilledNanos = nanoTime.getAsLong();
     }
 
     /// Records a failed login, unless too many have been recorded.
@@ -63,7 +74,8 @@ public final class LoginAudit {
     ///     people sometimes type their password there
     public void record(String protocol, String user, String address) {
         AuthState now = auth.get();
-        var source = new Source(protocol, now.user(user) == null ? "(unknown)" : user, address);
+        String name = now.user(user) == null ? UNKNOWN : user;
+        var source = new Source(now.payerOf(name), protocol, name, address);
         if (now.isEnabled() && count(source) instanceof String detail) {
             writer.write(Caller.ANONYMOUS, address, new AuditAction(AuditAction.LOGIN_FAILED, source.user, detail));
         }
@@ -76,19 +88,23 @@ public final class LoginAudit {
         long count = before == null || nowNanos - before.lastNanos > FORGET_NANOS ? 1 : before.count + 1;
         sources.put(source, new Failures(count, nowNanos));
         if (sources.size() > SOURCES_MAX) {
-            sources.pollFirstEntry();
+            FairShares.surplus(sources.keySet(), SOURCES_MAX / 10, Source::owner)
+                    .forEach(sources::remove);
+            var payers = auth.get().payers();
+            budgets.keySet().removeIf(owner -> !owner.equals(UNKNOWN) && !payers.contains(owner));
         }
-        long usedNanos = Math.max(0, refilledNanos - nowNanos) + REFILL_NANOS;
+        Budget budget = budgets.computeIfAbsent(source.owner, _ -> new Budget(nowNanos));
+        long usedNanos = Math.max(0, budget.refilledNanos - nowNanos) + REFILL_NANOS;
         if (usedNanos > BURST_MAX * REFILL_NANOS) {
-            omitted++;
+            budget.omitted++;
             return null;
         }
-        if (Long.bitCount(count) > 1 && omitted == 0) {
+        if (Long.bitCount(count) > 1 && budget.omitted == 0) {
             return null;
         }
-        refilledNanos = nowNanos + usedNanos;
-        String others = omitted == 0 ? "" : "; " + omitted + " earlier failed logins were not recorded";
-        omitted = 0;
+        budget.refilledNanos = nowNanos + usedNanos;
+        String others = budget.omitted == 0 ? "" : "; " + budget.omitted + " earlier failed logins were not recorded";
+        budget.omitted = 0;
         return "over " + source.protocol + ", attempt " + count + others;
     }
 }

@@ -291,7 +291,20 @@ class UserMetersTest {
         audit.record("redis", "ann", "10.0.0.2");
         audit.record("redis", "ann", "10.0.0.3");
         assertThat(records)
-                .hasSize(LoginAudit.BURST_MAX + 1)
-                .endsWith("ann over redis, attempt 1; 9815 earlier failed logins were not recorded");
+                .hasSize(14 + LoginAudit.BURST_MAX + 1)
+                .endsWith("ann over redis, attempt 1; 9801 earlier failed logins were not recorded");
+    }
+
+    @Test
+    void aFloodOfFailedLoginsHidesNoAttackOnAnotherUser() {
+        List<String> records = new ArrayList<>();
+        var audit = new LoginAudit(
+                () -> auth, () -> now, (_, _, action) -> records.add(action.subject() + " " + action.detail()));
+        audit.record("etcd", "bob", "10.0.0.1");
+        for (int i = 0; i < 2_000; i++) {
+            audit.record("etcd", i % 2 == 0 ? "ann" : "guess", "address " + i);
+        }
+        audit.record("etcd", "bob", "10.0.0.1");
+        assertThat(records.getLast()).isEqualTo("bob over etcd, attempt 2");
     }
 }

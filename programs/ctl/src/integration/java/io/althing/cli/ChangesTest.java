@@ -298,6 +298,7 @@ class ChangesTest {
         assertThat(ctl("root", "log lab/formula --kind consul-key")).contains("secret");
         assertThat(run("new", "log lab/formula --kind consul-key").out()).isEmpty();
         assertThat(ctl("new", "changes")).doesNotContain("formula", "old");
+        assertThat(ctl("new", "audit")).contains("team.add").doesNotContain("old", "team.delete");
     }
 
     @Test

@@ -7,6 +7,8 @@ import io.althing.node.environment.MonotonicClock;
 import io.althing.node.environment.SerialScheduler;
 import io.althing.node.environment.WallClock;
 import io.althing.store.StoreView;
+import io.althing.store.cluster.FeatureLevel;
+import io.althing.store.cluster.MemberRecord;
 import io.althing.store.command.Command;
 import io.althing.store.data.KeyspaceUsage;
 import io.althing.store.memory.HeapShare;
@@ -104,6 +106,22 @@ public final class HistoryRetention {
         }
     }
 
+    private void compareAuditRetentions() {
+        var membership = member.store().membership();
+        List<String> others = membership.members().values().stream()
+                .filter(each -> each.hasStarted()
+                        && each.id() != member.status().memberId()
+                        && each.auditRetentionMillis() != quota.auditRetentionMillis())
+                .map(MemberRecord::name)
+                .toList();
+        if (membership.featureLevel() >= FeatureLevel.SECOND && !others.isEmpty()) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "The members " + others + " have another --audit-retention than this one, so the longest"
+                            + " applies: give all members the same value");
+        }
+    }
+
     private void check() {
         StoreView store = member.store();
         Member.MemberStatus status = member.status();
@@ -114,7 +132,12 @@ public final class HistoryRetention {
             long lastChange = store.watches(module).revision();
             KeyspaceUsage usage = store.usage().of(module);
             samples.forgetUpTo(store.compactedRevision(module));
-            long revision = samples.update(clock.nanoTime(), lastChange, usage, quota.bytesMax(usage, store.usage()));
+            long revision = samples.update(
+                    clock.nanoTime(),
+                    lastChange,
+                    usage,
+                    quota.bytesMax(usage, store.usage()),
+                    admission.guaranteedHistory());
             if (revision > Math.max(0, store.compactedRevision(module))) {
                 commands.add(new Command.Compact(revision, module));
             }
@@ -127,6 +150,7 @@ public final class HistoryRetention {
         if (clock.nanoTime() - nextSaveNanos >= 0) {
             nextSaveNanos = clock.nanoTime() + SAVE_INTERVAL.toNanos();
             save();
+            compareAuditRetentions();
         }
         scheduler.schedule(INTERVAL.toNanos(), this::check);
     }

@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.althing.store.data.KeyspaceUsage;
 import io.althing.store.module.HistoryPolicy;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
@@ -63,8 +64,12 @@ final class HistorySamples {
     ///
     /// @param revision the revision of the last change in the keyspace
     /// @param quotaBytes the quota of the keyspace, or 0 for none
-    long update(long nowNanos, long revision, KeyspaceUsage usage, long quotaBytes) {
-        long bytesMax = bytesMax(usage, quotaBytes);
+    /// @param guaranteed the age up to which only the quota shortens a long history
+    long update(long nowNanos, long revision, KeyspaceUsage usage, long quotaBytes, Duration guaranteed) {
+        long guaranteedNanos = policy.isChargedToUsers() ? 0 : guaranteed.toNanos();
+        long freeBytes = freeBytes(usage, quotaBytes);
+        long bytesMax =
+                Math.min(freeBytes, guaranteedNanos == 0 ? policy.bytesMax() : policy.bytesMaxWithTeams(quotaBytes));
         long retentionNanos = policy.retention().toNanos();
         long supersededBytes = usage.everSupersededBytes();
         long removedBytes = supersededBytes - usage.oldBytes();
@@ -76,7 +81,8 @@ final class HistorySamples {
             if (sample.revision > revision) {
                 break;
             }
-            if (keptBytes > bytesMax || nowNanos - sample.nanos >= retentionNanos) {
+            long ageNanos = nowNanos - sample.nanos;
+            if (keptBytes > (ageNanos < guaranteedNanos ? freeBytes : bytesMax) || ageNanos >= retentionNanos) {
                 due = sample;
                 keptBytes = supersededBytes - sample.supersededBytes;
             }
@@ -94,9 +100,10 @@ final class HistorySamples {
         return due == null ? 0 : due.revision;
     }
 
-    /// Returns how many bytes of old versions may stay. They give way to the current data.
-    private long bytesMax(KeyspaceUsage usage, long quotaBytes) {
-        long freeBytes = Math.max(quotaBytes - usage.liveBytes(), quotaBytes / QUOTA_DIVISOR_MIN);
-        return quotaBytes == 0 ? policy.bytesMax() : Math.min(policy.bytesMax(), freeBytes);
+    /// Returns how many bytes of old versions fit into the quota. They give way to the current data.
+    private static long freeBytes(KeyspaceUsage usage, long quotaBytes) {
+        return quotaBytes == 0
+                ? Long.MAX_VALUE
+                : Math.max(quotaBytes - usage.liveBytes(), quotaBytes / QUOTA_DIVISOR_MIN);
     }
 }

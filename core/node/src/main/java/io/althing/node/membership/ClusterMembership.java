@@ -12,6 +12,8 @@ import io.althing.raft.RaftRole;
 import io.althing.raft.membership.Configuration;
 import io.althing.raft.membership.MemberId;
 import io.althing.store.Store;
+import io.althing.store.cluster.AuditRecord;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.cluster.MemberRecord;
 import io.althing.store.cluster.MembershipState;
 import io.althing.store.command.MembershipChange;
@@ -99,13 +101,18 @@ public final class ClusterMembership {
         membership(store::membership);
     }
 
-    /// Returns the command that publishes this member's name, client URLs and data directory.
+    /// Returns the command that publishes this member's name, client URLs and other details.
     /// Returns null if the store already has these values, or if this member was removed.
     ///
     /// @param modules the sorted numbers of this member's state machine modules
     public synchronized MembershipChange.@Nullable Publish pendingPublication(List<Integer> modules) {
         MemberRecord known = membershipState.members().get(self.id());
+        long auditMillis = membershipState.featureLevel() < FeatureLevel.SECOND
+                ? AuditRecord.RETENTION_MILLIS_DEFAULT
+                : options.storage().quota().auditRetentionMillis();
         boolean isKnown = known != null
+                && known.auditRetentionMillis() == auditMillis
+                && known.modules().equals(modules)
                 && known.name().equals(self.name())
                 && known.clientUrls().equals(self.clientUrls())
                 && known.directory().equals(self.directory())
@@ -113,7 +120,7 @@ public final class ClusterMembership {
         if (isKnown || membershipState.removed().contains(self.id())) {
             return null;
         }
-        return self.withModules(modules);
+        return self.with(modules, auditMillis);
     }
 
     /// Sets the latest Raft configuration in the log, whether or not it is committed.

@@ -70,17 +70,6 @@ public final class FeatureGate {
             // Publish this member's details from the periodic tick too. After a restart in an idle cluster, no
             // entry is applied that would trigger it.
             propose(pending, nowNanos);
-        } else if (self != null && self.hasStarted() && !self.modules().equals(modules)) {
-            propose(
-                    new MembershipChange.Publish(
-                            self.id(),
-                            self.name(),
-                            self.peerUrls(),
-                            self.clientUrls(),
-                            self.directory(),
-                            self.featureLevel(),
-                            modules),
-                    nowNanos);
         }
     }
 

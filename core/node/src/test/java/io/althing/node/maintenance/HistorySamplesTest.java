@@ -23,7 +23,8 @@ class HistorySamplesTest {
             revision += bytesPerSecond;
             var usage = new KeyspaceUsage(1, "feature", 1, liveBytes, revision - compacted, revision);
             samples.forgetUpTo(compacted);
-            long due = samples.update(Duration.ofSeconds(++second).toNanos(), revision, usage, quotaBytes);
+            long due =
+                    samples.update(Duration.ofSeconds(++second).toNanos(), revision, usage, quotaBytes, Duration.ZERO);
             compacted = Math.max(compacted, due);
         }
         return revision - compacted;

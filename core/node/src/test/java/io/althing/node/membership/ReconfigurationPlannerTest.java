@@ -6,6 +6,7 @@ import io.althing.node.membership.ReconfigurationPlanner.Step;
 import io.althing.raft.Raft.PeerProgress;
 import io.althing.raft.membership.Configuration;
 import io.althing.raft.membership.MemberId;
+import io.althing.store.cluster.AuditRecord;
 import io.althing.store.cluster.MemberRecord;
 import io.althing.store.cluster.MemberRecord.VotingStatus;
 import io.althing.store.cluster.MembershipState;
@@ -45,7 +46,8 @@ class ReconfigurationPlannerTest {
                 votingStatus,
                 0,
                 1,
-                List.of()));
+                List.of(),
+                AuditRecord.RETENTION_MILLIS_DEFAULT));
     }
 
     private void voters(long... ids) {
@@ -128,7 +130,8 @@ class ReconfigurationPlannerTest {
                 fresh.votingStatus(),
                 fresh.replaces(),
                 1,
-                List.of()));
+                List.of(),
+                AuditRecord.RETENTION_MILLIS_DEFAULT));
     }
 
     @Test

@@ -63,6 +63,9 @@ final class VirtualCluster {
     /// Of members that start from now on.
     StateMachineModules modules = StateMachineModules.NONE;
 
+    /// Of members that start from now on.
+    StorageQuota quota = StorageQuota.NONE;
+
     /// Whether members that start from now on compare their state before they serve reads.
     boolean checksInitialState;
 
@@ -166,7 +169,7 @@ final class VirtualCluster {
                         root.resolve("m" + id).resolve("journal"),
                         new JournalOptions(1 << 20, 16 << 20),
                         StoreOptions.DEFAULT,
-                        StorageQuota.NONE),
+                        quota),
                 new MemberOptions.Consensus(Duration.ofMillis(100), ELECTION_TIMEOUT, connectedMin, warmUp),
                 new MemberOptions.Snapshots(flushEntries, 5, 0),
                 new MemberOptions.StateCheck(Duration.ofSeconds(10), checksInitialState),

@@ -13,6 +13,7 @@ import java.util.List;
 /// @param featureLevel the highest [FeatureLevel] that the member's program supports
 /// @param modules the sorted numbers of the member's state machine modules; empty until the member
 ///     has published them
+/// @param auditRetentionMillis the member's `--audit-retention`; the default until it is published
 public record MemberRecord(
         long id,
         String name,
@@ -22,7 +23,8 @@ public record MemberRecord(
         VotingStatus votingStatus,
         long replaces,
         int featureLevel,
-        List<Integer> modules) {
+        List<Integer> modules,
+        long auditRetentionMillis) {
     /// The intended role of a member. A future voter is a learner first; the leader promotes it
     /// once it has caught up.
     public enum VotingStatus {
@@ -38,35 +40,32 @@ public record MemberRecord(
 
     /// Creates the record of a member that has not started yet.
     public static MemberRecord notStarted(long id, List<String> peerUrls, VotingStatus votingStatus) {
-        return new MemberRecord(id, "", peerUrls, List.of(), "", votingStatus, 0, FeatureLevel.FIRST, List.of());
+        return new MemberRecord(
+                id,
+                "",
+                peerUrls,
+                List.of(),
+                "",
+                votingStatus,
+                0,
+                FeatureLevel.FIRST,
+                List.of(),
+                AuditRecord.RETENTION_MILLIS_DEFAULT);
     }
 
     /// Creates the record of a new member that will replace this member in the same role, and has
     /// not started yet.
     public MemberRecord replacement(long itsId, List<String> itsPeerUrls) {
-        return new MemberRecord(itsId, "", itsPeerUrls, List.of(), "", votingStatus, id, FeatureLevel.FIRST, List.of());
+        return notStarted(itsId, itsPeerUrls, votingStatus).with(itsPeerUrls, votingStatus, id);
     }
 
     public boolean hasStarted() {
         return !directory.isEmpty();
     }
 
-    MemberRecord withPeerUrls(List<String> otherPeerUrls) {
+    /// Returns the record with other values for the parts that operators change.
+    MemberRecord with(List<String> urls, VotingStatus status, long replaced) {
         return new MemberRecord(
-                id, name, otherPeerUrls, clientUrls, directory, votingStatus, replaces, featureLevel, modules);
-    }
-
-    MemberRecord withVotingStatus(VotingStatus other) {
-        return new MemberRecord(id, name, peerUrls, clientUrls, directory, other, replaces, featureLevel, modules);
-    }
-
-    MemberRecord withPublished(
-            String itsName, List<String> itsClientUrls, String itsDirectory, int level, List<Integer> itsModules) {
-        return new MemberRecord(
-                id, itsName, peerUrls, itsClientUrls, itsDirectory, votingStatus, replaces, level, itsModules);
-    }
-
-    MemberRecord withoutReplaced() {
-        return new MemberRecord(id, name, peerUrls, clientUrls, directory, votingStatus, 0, featureLevel, modules);
+                id, name, urls, clientUrls, directory, status, replaced, featureLevel, modules, auditRetentionMillis);
     }
 }

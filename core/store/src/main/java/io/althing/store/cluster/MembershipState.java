@@ -62,6 +62,14 @@ public final class MembershipState {
                 .orElse(featureLevel);
     }
 
+    /// Returns the longest time for which a member wants to keep audit records, or 0 without members.
+    public long auditRetentionMillis() {
+        return members.values().stream()
+                .mapToLong(MemberRecord::auditRetentionMillis)
+                .max()
+                .orElse(0);
+    }
+
     public MembershipState raisedTo(int level) {
         return new MembershipState(members, removed, Math.max(featureLevel, level));
     }
@@ -123,23 +131,11 @@ public final class MembershipState {
     }
 
     public MembershipState withPeerUrls(MemberRecord member, List<String> peerUrls) {
-        return with(member.withPeerUrls(peerUrls));
+        return with(member.with(peerUrls, member.votingStatus(), member.replaces()));
     }
 
     public MembershipState withVotingStatus(MemberRecord member, VotingStatus votingStatus) {
-        return with(member.withVotingStatus(votingStatus));
-    }
-
-    /// Returns the state with the data that a member has published about itself. The peer URLs stay
-    /// unchanged, because only operators change them.
-    public MembershipState withPublished(
-            MemberRecord member,
-            String name,
-            List<String> clientUrls,
-            String directory,
-            int level,
-            List<Integer> modules) {
-        return with(member.withPublished(name, clientUrls, directory, level, modules));
+        return with(member.with(member.peerUrls(), votingStatus, member.replaces()));
     }
 
     /// Returns the state with a member marked as removed. The member's record stays until it has
@@ -161,7 +157,7 @@ public final class MembershipState {
             boolean isInPlace = takingPart.contains(member.id()) && !takingPart.contains(member.replaces());
             if (member.replaces() != 0 && isInPlace && !removed.contains(member.id())) {
                 gone.add(member.replaces());
-                next.put(member.id(), member.withoutReplaced());
+                next.put(member.id(), member.with(member.peerUrls(), member.votingStatus(), 0));
             }
         }
         next.keySet().removeIf(id -> gone.contains(id) && !takingPart.contains(id));

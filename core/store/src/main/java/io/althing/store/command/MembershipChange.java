@@ -1,5 +1,6 @@
 package io.althing.store.command;
 
+import io.althing.store.cluster.AuditRecord;
 import java.util.List;
 
 /// A command that changes which members the cluster is meant to have. While authentication is on,
@@ -15,6 +16,7 @@ public sealed interface MembershipChange extends Command {
     /// @param featureLevel the highest [io.althing.store.cluster.FeatureLevel] that the member's
     ///     program supports
     /// @param modules the sorted numbers of the member's state machine modules
+    /// @param auditRetentionMillis must be the default at feature level 1
     record Publish(
             long id,
             String name,
@@ -22,9 +24,10 @@ public sealed interface MembershipChange extends Command {
             List<String> clientUrls,
             String directory,
             int featureLevel,
-            List<Integer> modules)
+            List<Integer> modules,
+            long auditRetentionMillis)
             implements MembershipChange {
-        /// Creates the command with an empty list of modules.
+        /// Creates the command with an empty list of modules and the default retention.
         public Publish(
                 long id,
                 String name,
@@ -32,7 +35,15 @@ public sealed interface MembershipChange extends Command {
                 List<String> clientUrls,
                 String directory,
                 int featureLevel) {
-            this(id, name, peerUrls, clientUrls, directory, featureLevel, List.of());
+            this(
+                    id,
+                    name,
+                    peerUrls,
+                    clientUrls,
+                    directory,
+                    featureLevel,
+                    List.of(),
+                    AuditRecord.RETENTION_MILLIS_DEFAULT);
         }
 
         public Publish {
@@ -41,8 +52,8 @@ public sealed interface MembershipChange extends Command {
             clientUrls = List.copyOf(clientUrls);
         }
 
-        public Publish withModules(List<Integer> others) {
-            return new Publish(id, name, peerUrls, clientUrls, directory, featureLevel, others);
+        public Publish with(List<Integer> others, long auditMillis) {
+            return new Publish(id, name, peerUrls, clientUrls, directory, featureLevel, others, auditMillis);
         }
     }
 

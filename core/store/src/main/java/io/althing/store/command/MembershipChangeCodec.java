@@ -1,5 +1,6 @@
 package io.althing.store.command;
 
+import io.althing.store.cluster.AuditRecord;
 import io.althing.store.data.ByteReader;
 import io.althing.store.data.ByteWriter;
 import io.althing.store.data.Flags;
@@ -13,11 +14,12 @@ final class MembershipChangeCodec {
     private static final int PROMOTE = 43;
     private static final int CANCEL_PROMOTION = 44;
     private static final int REPLACE = 45;
+    private static final int PUBLISH_WITH_RETENTION = 46;
 
     private MembershipChangeCodec() {}
 
     static boolean isKind(int kind) {
-        return kind == PUBLISH || kind >= ADD && kind <= REPLACE;
+        return kind == PUBLISH || kind >= ADD && kind <= PUBLISH_WITH_RETENTION;
     }
 
     static void write(ByteWriter out, MembershipChange command) {
@@ -40,14 +42,20 @@ final class MembershipChangeCodec {
     }
 
     private static void writePublish(ByteWriter out, MembershipChange.Publish publish) {
-        out.writeByte(PUBLISH).writeLong(publish.id()).writeText(publish.name());
+        boolean hasRetention = publish.auditRetentionMillis() != AuditRecord.RETENTION_MILLIS_DEFAULT;
+        out.writeByte(hasRetention ? PUBLISH_WITH_RETENTION : PUBLISH)
+                .writeLong(publish.id())
+                .writeText(publish.name());
         CommandFields.writeTexts(out, publish.peerUrls());
         CommandFields.writeTexts(out, publish.clientUrls());
         out.writeText(publish.directory()).writeByte(publish.featureLevel());
         CommandFields.writeModules(out, publish.modules());
+        if (hasRetention) {
+            out.writeLong(publish.auditRetentionMillis());
+        }
     }
 
-    private static MembershipChange.Publish readPublish(ByteReader in) {
+    private static MembershipChange.Publish readPublish(int kind, ByteReader in) {
         return new MembershipChange.Publish(
                 in.readLong(),
                 in.readText(),
@@ -55,12 +63,13 @@ final class MembershipChangeCodec {
                 CommandFields.readTexts(in),
                 in.readText(),
                 in.readByte(),
-                CommandFields.readModules(in));
+                CommandFields.readModules(in),
+                kind == PUBLISH ? AuditRecord.RETENTION_MILLIS_DEFAULT : in.readLong());
     }
 
     static MembershipChange read(int kind, ByteReader in) {
         return switch (kind) {
-            case PUBLISH -> readPublish(in);
+            case PUBLISH, PUBLISH_WITH_RETENTION -> readPublish(kind, in);
             case ADD ->
                 new MembershipChange.Add(
                         in.readLong(), CommandFields.readTexts(in), Flags.has(Flags.read(in, 1), 0), in.readInt());

@@ -1,5 +1,6 @@
 package io.althing.store.encoding;
 
+import io.althing.store.cluster.AuditRecord;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.cluster.MemberRecord;
 import io.althing.store.cluster.MembershipState;
@@ -89,6 +90,9 @@ public final class MembershipRows {
                 .writeLong(member.replaces())
                 .writeByte(member.featureLevel());
         CommandFields.writeModules(out, member.modules());
+        if (member.auditRetentionMillis() != AuditRecord.RETENTION_MILLIS_DEFAULT) {
+            out.writeLong(member.auditRetentionMillis());
+        }
         return out.toByteArray();
     }
 
@@ -103,7 +107,8 @@ public final class MembershipRows {
                 Flags.readEnum(MemberRecord.VotingStatus.values(), in),
                 in.readLong(),
                 in.readByte(),
-                CommandFields.readModules(in));
+                CommandFields.readModules(in),
+                in.remaining() == 0 ? AuditRecord.RETENTION_MILLIS_DEFAULT : in.readLong());
         in.requireEnd();
         return member;
     }

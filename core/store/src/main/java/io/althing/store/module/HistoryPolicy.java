@@ -20,7 +20,7 @@ public record HistoryPolicy(Duration retention, long bytesMax) {
             unit = Limit.Unit.BYTES,
             beyond = "the oldest are compacted",
             harmless = "a reader of a compacted version is told so",
-            unshared = "the history of a feature ends at one revision for all teams")
+            unshared = "it spares the versions within `--team-history`")
     private static final long DEFAULT_BYTES_MAX = 64 << 20;
 
     public static final HistoryPolicy DEFAULT = new HistoryPolicy(DEFAULT_RETENTION, DEFAULT_BYTES_MAX);
@@ -34,7 +34,15 @@ public record HistoryPolicy(Duration retention, long bytesMax) {
     /// The policy for a history that people read. A change of Friday is still there on Monday.
     public static final HistoryPolicy FOR_PEOPLE = new HistoryPolicy(FOR_PEOPLE_RETENTION, DEFAULT_BYTES_MAX);
 
-    /// Returns whether the old versions count for the limits of the users who wrote them. A longer
+    /// Returns the size beyond which a cluster with teams keeps only the guaranteed part of a long
+    /// history. It leaves most of a small quota to that part.
+    ///
+    /// @param quotaBytes the quota of the module, or 0 for none
+    public long bytesMaxWithTeams(long quotaBytes) {
+        return quotaBytes == 0 ? bytesMax : Math.min(bytesMax, quotaBytes / 4);
+    }
+
+    /// Returns whether all old versions count for the limits of the users who wrote them. A longer
     /// history than the default does not: a user cannot shorten it, and would be refused for days.
     public boolean isChargedToUsers() {
         return retention.compareTo(DEFAULT_RETENTION) <= 0;

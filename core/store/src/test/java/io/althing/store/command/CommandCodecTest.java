@@ -54,6 +54,7 @@ class CommandCodecTest {
             new Command.RevokeLease(9),
             new Command.ExpireLeases(4, 1_000, List.of(1L, -2L, Long.MAX_VALUE)),
             new Command.ExpireLeases(4, List.of()),
+            new MembershipChange.Publish(8, "m", List.of(), List.of(), "uuid", 2, List.of(3), 7),
             new MembershipChange.Publish(-8, "m\u00e9", List.of("http://a:1", "http://b:2"), List.of(), "uuid", 200),
             new MembershipChange.Add(-9, List.of("http://c:3"), true, 2),
             new MembershipChange.Add(9, List.of(), false, 1),

@@ -6,6 +6,7 @@ import io.althing.agent.node.api.NodeApi;
 import io.althing.agent.node.pod.ClusterAccess;
 import io.althing.agent.node.proxy.ApiTunnel;
 import io.althing.agent.node.proxy.ServiceNames;
+import io.althing.feature.kubernetes.object.Metadata;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -20,6 +21,7 @@ record NodeAccess(String obstacleToViews, NodeApi api, ApiTunnel tunnel, PodName
         implements ClusterAccess {
     @Override
     public Path hostsOf(JsonNode pod, InetAddress address) throws IOException {
+        names.teams.refresh(List.of(Metadata.namespace(pod)));
         return names.add(pod, address);
     }
 
@@ -56,6 +58,7 @@ record NodeAccess(String obstacleToViews, NodeApi api, ApiTunnel tunnel, PodName
                     each -> each.namespace().equals("default") && each.name().equals("kubernetes"));
             all.add(new ServiceNames.Entry("default", "kubernetes", apiAddress().getAddress()));
         }
+        names.teams.refresh(services.stream().map(Metadata::namespace).toList());
         names.update(all, services);
     }
 }

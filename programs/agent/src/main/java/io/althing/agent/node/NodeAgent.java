@@ -128,7 +128,7 @@ public final class NodeAgent implements AutoCloseable {
                 obstacleToViews(),
                 api,
                 new ApiTunnel(directory.id(), runtime.network()),
-                new PodNames(path.resolve("pods"), options.address(), this::routesChanged),
+                new PodNames(path.resolve("pods"), options.address(), new NamespaceTeams(api), this::routesChanged),
                 new NodeVolumes(api, options.name(), path.resolve("volumes"), runtime.isolates(), events));
     }
 
@@ -244,9 +244,10 @@ public final class NodeAgent implements AutoCloseable {
             boolean isComplete = false;
             areRoutesStale.set(false);
             try {
-                isComplete = proxy.update(
-                        services.current().values(), slices.current().values());
-                access.updateNames(proxy.names(), services.current().values());
+                var current = services.current().values();
+                boolean hasAllRoutes = proxy.update(current, slices.current().values());
+                access.updateNames(proxy.names(), current);
+                isComplete = hasAllRoutes;
             } catch (IOException | RuntimeException e) {
                 failure.failed(e);
             }

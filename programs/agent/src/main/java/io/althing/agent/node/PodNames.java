@@ -39,6 +39,7 @@ final class PodNames {
     /// The addresses of an external name, as the machine's resolver has last returned them.
     private record External(List<InetAddress> addresses, long expiryNanos) {}
 
+    final NamespaceTeams teams;
     private final Path directory;
     private final InetAddress nodeAddress;
     private final Runnable onResolved;
@@ -52,7 +53,8 @@ final class PodNames {
 
     /// @param directory contains the directories of the pods
     /// @param onResolved must cause a call of [#update]
-    PodNames(Path directory, InetAddress nodeAddress, Runnable onResolved) {
+    PodNames(Path directory, InetAddress nodeAddress, NamespaceTeams teams, Runnable onResolved) {
+        this.teams = teams;
         this.directory = directory;
         this.nodeAddress = nodeAddress;
         this.onResolved = onResolved;
@@ -91,6 +93,7 @@ final class PodNames {
                         ? names.stream()
                                 .filter(each ->
                                         target.equals(each.name() + "." + each.namespace() + ".svc.cluster.local"))
+                                .filter(each -> !teams.areApart(Metadata.namespace(service), each.namespace()))
                                 .map(ServiceNames.Entry::address)
                                 .toList()
                         : resolve(target);
@@ -134,7 +137,7 @@ final class PodNames {
             if (isNear && each.name().equals(own.name())) {
                 // A plain process has its declared ports only at its alias.
                 own = isProcess ? each : own;
-            } else {
+            } else if (!teams.areApart(pod.namespace, each.namespace())) {
                 // The pods of a namespace share these strings.
                 lines.add(each.lineIn(pod.namespace).intern());
                 isServiceName |= isNear && each.name().equals(pod.hostname);

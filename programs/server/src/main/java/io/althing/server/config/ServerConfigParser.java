@@ -244,9 +244,11 @@ public final class ServerConfigParser {
         long auditMillis = BackupOptions.duration(
                         settings, Setting.AUDIT_RETENTION, auditMin, Duration.ofDays(36_500), configErrors)
                 .toMillis();
+        Duration history =
+                BackupOptions.duration(settings, Setting.TEAM_HISTORY, Duration.ZERO, Duration.ofDays(7), configErrors);
         return bytes == 0
-                ? new StorageQuota(budget.keysQuotaBytes(), features, budget.featuresQuotaBytes(), auditMillis)
-                : new StorageQuota(bytes, features).withAuditRetention(auditMillis);
+                ? new StorageQuota(budget.keysQuotaBytes(), features, budget.featuresQuotaBytes(), auditMillis, history)
+                : new StorageQuota(bytes, features).withRetention(auditMillis, history);
     }
 
     private void checkMonitored(ServerTlsOptions tls) {

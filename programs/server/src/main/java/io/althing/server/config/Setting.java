@@ -47,7 +47,8 @@ public enum Setting {
     FEATURE_QUOTA_BYTES(
             "",
             "most bytes of other features, such as redis=1000000,messaging=-1; by default up to half of etcd's each"),
-    AUDIT_RETENTION("90d", "time for which the audit log keeps a record; the same on all members"),
+    AUDIT_RETENTION("90d", "time for which the audit log keeps a record; the longest value applies"),
+    TEAM_HISTORY("1h", "age up to which no team can shorten the history of another"),
     MAX_REQUEST_BYTES("1572864", "most bytes of a request"),
     MAX_RANGE_BYTES("0", "most memory for one response; 0 for half of --max-ranges-bytes"),
     MAX_RANGES_BYTES("0", "most memory for all responses in flight; 0 for a quarter of the heap"),

@@ -246,4 +246,13 @@ class ServerConfigTest {
                         .replacedByFile())
                 .containsExactly("secret-keys");
     }
+
+    @Test
+    void theGuaranteedHistoryOfTeamsCanBeSet() throws UsageException {
+        assertThat(of(Map.of()).storage().quota().teamHistory()).hasHours(1);
+        assertThat(of(Map.of(), "--team-history=7d").storage().quota().teamHistory())
+                .hasDays(7);
+        assertThat(of(Map.of(), "--team-history=0s").storage().quota().teamHistory())
+                .isZero();
+    }
 }

@@ -10,6 +10,7 @@ import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.feature.config.state.model.ReportStatus;
 import io.althing.platform.feature.Features;
 import io.althing.platform.metrics.PrometheusText;
+import io.althing.store.cluster.AuditRecord;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.MembershipChange;
 import java.net.Socket;
@@ -192,7 +193,8 @@ class ClientCallsTest {
                         List.of("http://silent:2"),
                         "directory",
                         FeatureLevel.NEWEST,
-                        modules),
+                        modules,
+                        AuditRecord.RETENTION_MILLIS_DEFAULT),
                 joined::complete);
         joined.get(60, TimeUnit.SECONDS);
         assertThat(apollo.member.members()).hasSize(2);

@@ -13,6 +13,7 @@ import io.althing.store.command.Command;
 import io.althing.store.command.CommandCodec;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.GrantedLease;
+import io.althing.store.command.MembershipChange;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.engine.MemoryDirectory;
@@ -391,6 +392,8 @@ final class FuzzRun {
     /// Returns the lowest feature level at which a member proposes a command.
     private static int levelOf(Command command) {
         return switch (command) {
+            case MembershipChange.Publish publish
+            when publish.auditRetentionMillis() != AuditRecord.RETENTION_MILLIS_DEFAULT -> FeatureLevel.SECOND;
             case Command.ModuleRequest request -> ValueCodec.levelOf(request.request());
             case Command.RaiseFeatureLevel(int level) -> Byte.toUnsignedInt((byte) level);
             case Command.Batch(var commands) ->

@@ -1,13 +1,21 @@
 package io.althing.feature.config.service;
 
 import io.althing.feature.config.state.ConfigModule;
+import io.althing.feature.config.state.ConfigOperation;
 import io.althing.feature.config.state.ConfigRefusal;
 import io.althing.feature.config.state.ConfigRequest;
 import io.althing.platform.controller.Controller;
 import io.althing.platform.controller.ControllerContext;
 import io.althing.platform.error.RequestErrors;
+import io.althing.platform.grpc.ModuleRequests;
+import io.althing.store.auth.Team;
+import io.althing.store.auth.User;
+import io.althing.store.auth.UserLimit;
+import io.althing.store.auth.UserLimits;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /// Writes the [SentReleases] of this member to the cluster as client reports.
@@ -41,18 +49,42 @@ public final class SentReleaseReporter implements Controller {
         if (lease == 0) {
             return grantLease();
         }
+        List<ConfigOperation> reports = sent.take(lease);
+        Team team = !reports.isEmpty() && reports.getFirst() instanceof ConfigOperation.Report first
+                ? context.member()
+                        .store()
+                        .auth()
+                        .teams()
+                        .ofName(first.namespace().environment())
+                : null;
+        if (team != null && isNearlyFull(team)) {
+            return CompletableFuture.completedFuture(0L);
+        }
+        Command request = ConfigModule.MACHINE.command(ControllerContext.MEMBER, ConfigRequest.ofMember(reports));
+        Command charged = team == null
+                ? request
+                : Command.Authenticated.forTeam(ControllerContext.MEMBER, team, request.unwrap());
         isPaused = true;
         context.schedule(PAUSE_MILLIS, () -> {
             isPaused = false;
             context.wake();
         });
-        return context.write(ConfigModule.MACHINE, ConfigRequest.ofMember(sent.take(lease)))
+        return context.await(ModuleRequests.send(context.member(), charged))
                 .whenComplete((_, failure) -> {
                     if (failure != null && RequestErrors.hasReason(failure, ConfigRefusal.NO_SUCH_LEASE)) {
                         forgetLease();
                     }
                 })
                 .thenApply(_ -> IDLE);
+    }
+
+    /// Returns whether a team's clients are no longer listed. They get none of the last eighth of its
+    /// `stored-bytes`, because mere readers must not be able to stop the team's writes.
+    private boolean isNearlyFull(Team team) {
+        var store = context.member().store();
+        long limit = store.auth().limitsOfPayer(team.ownRole()).get(UserLimit.STORED_BYTES);
+        return limit != UserLimits.UNLIMITED
+                && store.account(User.account(team.ownRole())).storedBytes >= limit - limit / 8;
     }
 
     /// Stops using the current lease. Its reports will end with it, so the next read of each client

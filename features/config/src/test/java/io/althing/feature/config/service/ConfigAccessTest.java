@@ -16,6 +16,7 @@ import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.feature.config.state.model.NamespaceSettings;
 import io.althing.feature.config.state.model.ReportStatus;
 import io.althing.node.Outcome;
+import io.althing.platform.CompetingTeams;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.SoloMember;
 import io.althing.platform.TestOptions;
@@ -25,6 +26,10 @@ import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.settings.ProtocolSettings;
 import io.althing.store.auth.Caller;
+import io.althing.store.auth.User;
+import io.althing.store.auth.UserLimit;
+import io.althing.store.auth.UserLimits;
+import io.althing.store.command.AuthChange;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
@@ -34,6 +39,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -141,10 +147,7 @@ class ConfigAccessTest {
         for (String client : List.of("first", "first", "second")) {
             SentReleases.of(context).add(inZone(client, ""), config);
         }
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS_MAX);
-        while (reader().reportCount(ORDERS) < 2 && System.nanoTime() < end) {
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
-        }
+        awaitReports(ORDERS, 2);
         assertThat(reader().reports(ORDERS))
                 .hasSize(2)
                 .allMatch(each -> each.release() == release && each.status() == ReportStatus.SENT);
@@ -229,5 +232,38 @@ class ConfigAccessTest {
                     .contains("althing_config_entries{kind=\"namespace\"} 1")
                     .contains("althing_config_entries{kind=\"scheduled\"} 0");
         }
+    }
+
+    @Test
+    void listedClientsCountForTheirTeamButNeverFillItsLimit() throws Exception {
+        var shop = new NamespaceId("default", "orders", "shop", "default", "application");
+        var bank = new NamespaceId("default", "orders", "bank", "default", "application");
+        Map<NamespaceId, Long> releases = Map.of(shop, publish(shop, "a=1"), bank, publish(bank, "a=1"));
+        CompetingTeams.addTo(member);
+        BiConsumer<NamespaceId, String> read = (namespace, client) ->
+                SentReleases.of(context).add(inZone(client, ""), namespace, releases.getOrDefault(namespace, 0L));
+        read.accept(shop, "first");
+        awaitReports(shop, 1);
+        long storedBytes = member.store().account(User.account("shop:team")).storedBytes;
+        assertThat(storedBytes).isPositive();
+
+        var limited = new CompletableFuture<Object>();
+        member.write(
+                new AuthChange.LimitRole("shop:team", UserLimits.of(UserLimit.STORED_BYTES, storedBytes + 10))
+                        .onBehalfOf(Caller.of("root")),
+                limited::complete);
+        get(limited);
+        read.accept(shop, "second");
+        read.accept(bank, "first");
+        awaitReports(bank, 1);
+        assertThat(reader().reportCount(shop)).isOne();
+    }
+
+    private void awaitReports(NamespaceId namespace, int count) {
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS_MAX);
+        while (reader().reportCount(namespace) < count && System.nanoTime() < end) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
+        }
+        assertThat(reader().reportCount(namespace)).isEqualTo(count);
     }
 }

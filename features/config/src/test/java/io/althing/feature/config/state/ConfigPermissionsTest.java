@@ -128,7 +128,7 @@ class ConfigPermissionsTest {
         config.apply(ConfigModule.MACHINE.command(
                 caller, new ConfigRequest("root", "larger pool", 0, List.of(publish(ORDERS, "password=x")))));
         var records = new ArrayList<String>();
-        config.store.readAuditLog(0, (_, record) -> records.add(record.toString()));
+        config.store.auditLog().read(0, (_, record) -> records.add(record.toString()));
         assertThat(records)
                 .last()
                 .asString()

@@ -19,12 +19,14 @@ import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.User;
 import io.althing.store.cluster.AuditAction;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
 import io.althing.store.data.Limit;
 import io.althing.store.module.HistoryPolicy;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.WorkClass;
 import io.althing.store.module.Workspace;
+import io.althing.store.share.FairShares;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -45,7 +47,7 @@ public final class ObjectState extends TypedStateMachine<ObjectOperation> {
             unit = Limit.Unit.BYTES,
             beyond = "the oldest are compacted",
             harmless = "a reader of a compacted version gets status 410",
-            unshared = "the history of a feature ends at one revision for all teams")
+            unshared = "it spares the versions within `--team-history`")
     private static final long HISTORY_BYTES_MAX = 1 << 30;
 
     public static final ObjectState MACHINE = new ObjectState();
@@ -53,9 +55,9 @@ public final class ObjectState extends TypedStateMachine<ObjectOperation> {
     @Limit(
             of = "deleted Kubernetes objects whose history is kept",
             per = Limit.Per.CLUSTER,
-            beyond = "the oldest is forgotten, and lists that began before its deletion expire",
+            beyond = "an old one is forgotten, and lists that began before its deletion expire",
             harmless = "their clients list again",
-            unshared = "the history of a feature ends at one revision for all teams")
+            shared = true)
     static final int DELETIONS_MAX = 20_000;
 
     private static final int EXPIRIES_PER_OPERATION = 200;
@@ -210,14 +212,29 @@ public final class ObjectState extends TypedStateMachine<ObjectOperation> {
     /// Removes the oldest records of deletions if there are too many, or if they are older than the
     /// history. It removes up to two for each new record, so that the table shrinks after a peak.
     private static void forgetOldDeletions(Workspace keys) {
+        if (keys.hasShares() && DELETIONS.all().count(keys) > DELETIONS_MAX) {
+            // Choose only among the oldest, because all lists from before a forgotten deletion expire.
+            var candidates = DELETION_ORDER.all().keys(keys, DELETIONS_MAX / 4);
+            FairShares.surplus(
+                            candidates,
+                            DELETIONS_MAX / 100,
+                            each -> keys.auth().ownerOfName(each.key().namespace()))
+                    .forEach(each -> forget(each.key(), each.revision(), keys));
+        }
         long oldMillis = keys.time().timestampAgo(HISTORY_RETENTION.toMillis());
         for (var oldest : DELETION_ORDER.all().keys(keys, 2)) {
             if (DELETIONS.all().count(keys) <= DELETIONS_MAX
                     && Objects.requireNonNull(DELETIONS.get(keys, oldest.key())).timeMillis() >= oldMillis) {
                 return;
             }
-            DELETIONS.delete(keys, oldest.key());
-            MARKS.put(keys, ObjectMark.FORGOTTEN, oldest.revision());
+            forget(oldest.key(), oldest.revision(), keys);
+        }
+    }
+
+    private static void forget(StoredKey key, long revision, Workspace keys) {
+        DELETIONS.delete(keys, key);
+        if (keys.featureLevel() < FeatureLevel.SECOND || revision >= ObjectMark.FORGOTTEN.revision(keys)) {
+            MARKS.put(keys, ObjectMark.FORGOTTEN, revision);
         }
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.althing.feature.kubernetes.state.ObjectOperation.Condition;
 import io.althing.feature.kubernetes.state.ObjectOutcome.Refused;
+import io.althing.platform.CompetingTeams;
 import io.althing.platform.state.RefusalException;
 import io.althing.store.Store;
 import io.althing.store.auth.Caller;
@@ -17,6 +18,7 @@ import io.althing.store.data.Bytes;
 import io.althing.store.engine.MemoryDirectory;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.StateMachineModules;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -151,5 +153,34 @@ class ObjectStateTest {
         assertThat(past.list(nodes, null, first + 3, 10, 1_000).objects())
                 .map(each -> each.key().name())
                 .containsExactly("kept", "n1");
+    }
+
+    @Test
+    void theDeletionsOfOneTeamDoNotDisplaceThoseOfAnother() {
+        store.apply(
+                TERM,
+                ++index,
+                timeMillis,
+                CompetingTeams.commands().stream()
+                        .filter(each -> !(each instanceof AuthChange.Enable))
+                        .toList());
+        var ofBank = new StoredKey("", "secrets", "bank", "kept");
+        var ofShop = new StoredKey("", "secrets", "shop", "forgotten");
+        for (StoredKey key : List.of(ofBank, ofShop)) {
+            put(key.ofNamespace(), ABSENT, 0);
+            apply(new ObjectOperation.Remove(key, after(put(key, ABSENT, 0)), ""));
+        }
+        for (int i = 0; i < ObjectState.DELETIONS_MAX; i++) {
+            var key = new StoredKey("", "secrets", "shop", "n" + i);
+            apply(new ObjectOperation.Remove(key, after(put(key, ABSENT, 0)), ""));
+        }
+        assertThat(ObjectTables.DELETIONS.contains(keys(), ofBank)).isTrue();
+        assertThat(ObjectTables.DELETIONS.contains(keys(), ofShop)).isFalse();
+
+        long forgotten = ObjectMark.FORGOTTEN.revision(keys());
+        timeMillis += Duration.ofDays(8).toMillis();
+        apply(new ObjectOperation.Remove(ofShop, after(put(ofShop, ABSENT, 0)), ""));
+        assertThat(ObjectTables.DELETIONS.contains(keys(), ofBank)).isFalse();
+        assertThat(ObjectMark.FORGOTTEN.revision(keys())).isGreaterThanOrEqualTo(forgotten);
     }
 }

@@ -166,6 +166,18 @@ public final class NodeApi implements AutoCloseable {
         send("DELETE", path(type, object), options);
     }
 
+    /// Returns the names of all teams. Members of version 1.0 name none.
+    public List<String> teams() throws IOException {
+        try {
+            JsonNode list = send("GET", path(ApiResource.SERVICES, "") + "?limit=1&althingTeams=true", null);
+            return ObjectJson.stream(list.at("/metadata/althingTeams"))
+                    .map(JsonNode::asText)
+                    .toList();
+        } catch (ApiStatusException e) {
+            throw new IOException("the teams cannot be read: " + e.getMessage(), e);
+        }
+    }
+
     /// Returns one page of a list.
     ///
     /// @param continuation the token from the previous page; empty for the first page

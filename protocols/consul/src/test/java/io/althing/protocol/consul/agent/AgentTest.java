@@ -20,6 +20,7 @@ import io.althing.platform.feature.Features;
 import io.althing.protocol.consul.ConsulFixture;
 import io.althing.protocol.consul.http.JsonFields;
 import io.althing.protocol.consul.json.CheckJson;
+import io.althing.store.cluster.AuditRecord;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.MembershipChange;
 import java.net.http.HttpResponse;
@@ -182,7 +183,14 @@ class AgentTest {
         var modules = Features.stateMachines().numbers();
         CONSUL.member.write(
                 new MembershipChange.Publish(
-                        9, "other", List.of("http://other:1"), List.of(), "directory", FeatureLevel.NEWEST, modules),
+                        9,
+                        "other",
+                        List.of("http://other:1"),
+                        List.of(),
+                        "directory",
+                        FeatureLevel.NEWEST,
+                        modules,
+                        AuditRecord.RETENTION_MILLIS_DEFAULT),
                 joined::complete);
         joined.get(10, TimeUnit.SECONDS);
         CONSUL.put("/v1/catalog/register", """

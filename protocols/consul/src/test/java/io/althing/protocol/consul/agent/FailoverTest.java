@@ -8,6 +8,7 @@ import io.althing.feature.registry.state.model.Health;
 import io.althing.feature.registry.state.model.MemberCheck;
 import io.althing.platform.feature.Features;
 import io.althing.protocol.consul.ConsulFixture;
+import io.althing.store.cluster.AuditRecord;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
 import io.althing.store.command.MembershipChange;
@@ -124,7 +125,8 @@ class FailoverTest {
                 List.of(),
                 "new",
                 FeatureLevel.NEWEST,
-                Features.stateMachines().numbers()));
+                Features.stateMachines().numbers(),
+                AuditRecord.RETENTION_MILLIS_DEFAULT));
         awaitRemoval("former");
         assertThat(passing()).isZero();
     }

@@ -17,6 +17,7 @@ import io.althing.protocol.kubernetes.http.KubernetesCall;
 import io.althing.protocol.kubernetes.http.ResourcePath;
 import io.althing.protocol.kubernetes.http.ResponseFormat;
 import io.althing.protocol.kubernetes.http.StatusResponses;
+import io.althing.store.auth.Team;
 import io.althing.store.data.Limit;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -63,7 +64,14 @@ public record CollectionReads(Member member, Authorization authorization) {
         ListOptions options = options(call, path);
         AccessRequest access = ResourceRoutes.accessOf(call, path);
         if (access.verb().equals("list")) {
-            list(call, view, source.list(options).join());
+            ListPart first = source.list(options).join();
+            ObjectNode metadata = ObjectJson.object();
+            var auth = member.store().auth();
+            // A node needs the teams to decide which Services a pod may resolve.
+            if (call.flag("althingTeams") && auth.isEnabled() && call.path().equals("/api/v1/services")) {
+                auth.teams().all().stream().map(Team::name).forEach(metadata.putArray("althingTeams")::add);
+            }
+            list(call, view, first, metadata);
             return;
         }
         long seconds = call.number("timeoutSeconds");
@@ -74,7 +82,7 @@ public record CollectionReads(Member member, Authorization authorization) {
         }
     }
 
-    private static void list(KubernetesCall call, ObjectView view, ListPart first) {
+    private static void list(KubernetesCall call, ObjectView view, ListPart first, ObjectNode metadata) {
         List<byte[]> pieces = new ArrayList<>(List.of(view.listStart()));
         HttpStream stream =
                 first.next() == null ? null : call.stream(view.format().mediaType());
@@ -96,7 +104,7 @@ public record CollectionReads(Member member, Authorization authorization) {
             pieces = new ArrayList<>();
             part = next.get().join();
         }
-        pieces.add(listEnd(part));
+        pieces.add(listEnd(part, metadata));
         if (stream == null) {
             call.respond(200, view.format().mediaType(), pieces.toArray(byte[][]::new));
         } else {
@@ -104,8 +112,8 @@ public record CollectionReads(Member member, Authorization authorization) {
         }
     }
 
-    private static byte[] listEnd(ListPart last) {
-        ObjectNode metadata = ObjectJson.object().put("resourceVersion", Long.toString(last.revision()));
+    private static byte[] listEnd(ListPart last, ObjectNode metadata) {
+        metadata.put("resourceVersion", Long.toString(last.revision()));
         if (!last.continueToken().isEmpty()) {
             metadata.put("continue", last.continueToken());
         }

@@ -1,0 +1,51 @@
+package io.althing.agent.node;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.althing.agent.node.api.NodeApi;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/// Knows to which team each namespace belongs. Thread-safe.
+final class NamespaceTeams {
+    private static final Duration LIFE = Duration.ofSeconds(30);
+
+    private final NodeApi api;
+
+    /// Namespaces that existed when the teams were last read.
+    @GuardedBy("this")
+    private final Set<String> known = new HashSet<>();
+
+    private volatile Set<String> teams = Set.of();
+
+    @GuardedBy("this")
+    private long readNanos;
+
+    NamespaceTeams(NodeApi api) {
+        this.api = api;
+    }
+
+    /// Reads the teams again if they are old, or if a namespace may be that of a new team.
+    synchronized void refresh(List<String> namespaces) throws IOException {
+        boolean isOld = !known.isEmpty() && System.nanoTime() - readNanos > LIFE.toNanos();
+        if (isOld || !known.containsAll(namespaces)) {
+            // After a failure, the next call goes on with the last teams unless it has a new namespace.
+            readNanos = System.nanoTime();
+            teams = Set.copyOf(api.teams());
+            if (isOld) {
+                known.clear();
+            }
+            known.addAll(namespaces);
+        }
+    }
+
+    /// Returns whether two namespaces belong to two different teams.
+    boolean areApart(String namespace, String other) {
+        String first = namespace.split("-", 2)[0];
+        return teams.contains(first)
+                && !(other + "-").startsWith(first + "-")
+                && teams.contains(other.split("-", 2)[0]);
+    }
+}
