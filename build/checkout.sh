@@ -207,6 +207,8 @@ run_tests() {
     # The test of an upgrade runs the clients of modules on which it does not depend.
     case " $* " in
         *UpgradeAndRollbackTest* | *" --thorough " | *" --thorough"*" verification/integration "*) build_soak_clients || exit 1 ;;
+        # With an effort, --all includes the thorough tests.
+        *" --all"*" -Dalthing.effort="?" " | *" --all"*" -Dalthing.effort="*" verification/integration "*) build_soak_clients || exit 1 ;;
     esac
     cd "$root" || exit 1
     exec "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC build/src/main/java/io/althing/build/TestCommand.java "$@"
