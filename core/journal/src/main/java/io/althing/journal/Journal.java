@@ -35,6 +35,7 @@ public final class Journal implements AutoCloseable {
     private final List<String> findings;
     private final SegmentWriter writer;
     private @Nullable SegmentPreallocator segmentPreallocator;
+    private Executor background = Runnable::run;
     private @Nullable JournalWriteError failure;
     private volatile JournalEnd syncedEnd;
 
@@ -88,13 +89,14 @@ public final class Journal implements AutoCloseable {
 
     /// Makes `executor` prepare the file of the next segment in the background, so that switching
     /// segments need not wait while zeros are written. If no prepared file is ready, the writer
-    /// allocates one itself.
+    /// allocates one itself. The executor also frees the space of deleted segments.
     ///
     /// Call this once, before the first append. Close the journal before you shut down the
     /// executor.
     public void prepareSegments(Executor executor) {
         SegmentPreallocator next = new SegmentPreallocator(disk, directory, options.segmentBytes(), executor);
         segmentPreallocator = next;
+        background = executor;
         writer.prepareWith(next);
     }
 
@@ -262,15 +264,17 @@ public final class Journal implements AutoCloseable {
 
     private void dropSegments() throws IOException {
         long needed = index.firstSegment(writer.segment().number());
-        boolean isAnyDropped = false;
+        List<JournalSegment> deleted = new ArrayList<>();
         while (journalSegments.size() > 1 && journalSegments.getFirst().number() < needed) {
             JournalSegment dropped = journalSegments.removeFirst();
-            dropped.file().close();
             disk.delete(dropped.path());
-            isAnyDropped = true;
+            deleted.add(dropped);
         }
-        if (isAnyDropped) {
+        if (!deleted.isEmpty()) {
             disk.syncDirectory(directory);
+            // The file system frees a deleted file when it is closed, which can take hundreds of milliseconds. All
+            // members compact at about the same entry, so no majority could sync meanwhile.
+            background.execute(() -> JournalSegment.closeAll(deleted));
         }
     }
 

@@ -41,13 +41,13 @@ record JournalSegment(long number, Path path, DiskFile file) {
         }
     }
 
-    /// Closes segments that were only read.
+    /// Closes segments that were only read, or have been deleted.
     static void closeAll(List<JournalSegment> segments) {
         for (JournalSegment segment : segments) {
             try {
                 segment.file.close();
             } catch (IOException _) {
-                // Nothing was written, so nothing can be lost.
+                // No write is pending, so nothing can be lost.
             }
         }
     }

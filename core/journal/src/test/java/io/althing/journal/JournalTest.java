@@ -108,6 +108,26 @@ class JournalTest {
     }
 
     @Test
+    void theSpaceOfDeletedSegmentsIsFreedInTheBackground() throws Exception {
+        var background = new ArrayList<Runnable>();
+        Journal journal = create();
+        for (int i = 1; i <= 300; i++) {
+            appendOne(journal, 1, i);
+        }
+        journal.prepareSegments(background::add);
+        int filesBefore = disk.files().size();
+
+        journal.compact(new SnapshotMetadata(new LogPosition(1, 250), CONFIGURATION));
+
+        assertThat(disk.deletedOpenFiles())
+                .isPositive()
+                .isEqualTo(filesBefore - disk.files().size());
+        assertThat(journal.read(1, 1)).isEmpty();
+        background.forEach(Runnable::run);
+        assertThat(disk.deletedOpenFiles()).isZero();
+    }
+
+    @Test
     void compactingDeletesSegmentsAndKeepsLaterEntries() throws Exception {
         Journal journal = create();
         for (int i = 1; i <= 300; i++) {

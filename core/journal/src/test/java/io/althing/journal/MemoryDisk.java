@@ -32,9 +32,15 @@ final class MemoryDisk implements Disk {
 
     private final SortedMap<Path, Content> names = new TreeMap<>();
     private final SortedMap<Path, Content> durableNames = new TreeMap<>();
+    private final List<MemoryFile> open = new ArrayList<>();
 
     /// The number of operations before all further ones fail; negative for no failure.
     int failAfter = -1;
+
+    /// The number of files that were deleted and are still open, so that their space is not free.
+    long deletedOpenFiles() {
+        return open.stream().filter(file -> !names.containsValue(file.content)).count();
+    }
 
     private void operation() throws IOException {
         if (failAfter == 0) {
@@ -98,7 +104,8 @@ final class MemoryDisk implements Disk {
         if (content == null) {
             throw new IOException("no such file: " + file);
         }
-        return new MemoryFile(content);
+        open.add(new MemoryFile(content));
+        return open.getLast();
     }
 
     @Override
@@ -188,6 +195,8 @@ final class MemoryDisk implements Disk {
         }
 
         @Override
-        public void close() {}
+        public void close() {
+            open.remove(this);
+        }
     }
 }
