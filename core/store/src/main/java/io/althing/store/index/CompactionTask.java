@@ -26,11 +26,15 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The progress of this task differs between members, so it must never be visible in a result.
 public final class CompactionTask {
-    /// A step is limited both in revisions and in changes, because one revision can hold many
-    /// changes. So a step can end within a revision.
-    private static final int STEP_REVISIONS_MIN = 1_000;
+    /// Steps are small, because every write waits for the current step.
+    private static final int STEP_REVISIONS_MIN = 64;
 
     private static final int STEP_REVISIONS_MAX = 20_000;
+
+    /// A step is also limited in changes, because one revision can hold many changes. So a step can
+    /// end within a revision. The limit is high, so that large transactions cannot outrun the task.
+    private static final int STEP_CHANGES_MIN = 10_000;
+
     private static final int CHANGES_PER_REVISION = 10;
 
     /// @param row the first row that is not yet processed
@@ -134,7 +138,7 @@ public final class CompactionTask {
                         break;
                     }
                 }
-                if (++changes > revisionsMax * CHANGES_PER_REVISION) {
+                if (++changes > Math.max(STEP_CHANGES_MIN, revisionsMax * CHANGES_PER_REVISION)) {
                     interruption = new Interruption(row, compactedRevision);
                     break;
                 }
