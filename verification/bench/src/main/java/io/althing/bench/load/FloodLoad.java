@@ -20,6 +20,7 @@ import io.althing.client.messaging.TopicSettings;
 import io.althing.testkit.load.LoadDriver.Request;
 import io.althing.testkit.redis.RespClient;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,18 +38,18 @@ record FloodLoad(Turn turn) {
     private static final String SCRIPT = "for i = 1, 550000 do end return redis.call('incr', KEYS[1])";
 
     private static final double WARM_UP_STEP_SECONDS = 4;
+    private static final int CONNECTION_ATTEMPTS = 12;
 
     private record Flow(Request request, int clients, double perSecond) {}
 
     void run() throws IOException {
         createUsers();
         int last = turn.count(MEMBERS) - 1;
-        Althing locker = connect(0, "locker");
-        // gRPC assigns network threads in turn, so the next client never shares the thread of the lock.
         List<Althing> heavy = IntStream.rangeClosed(0, last)
                 .mapToObj(i -> connect(last - i, "heavy"))
                 .toList();
         List<Althing> atOneMember = heavy.subList(0, 1);
+        Althing locker = connectLocker(heavy.getFirst());
         var lock = new Flow(_ -> LockTraffic.sdk(locker, "lock"), 1, 0);
         Map<String, Flow> floods = new LinkedHashMap<>();
         floods.put("1 KiB", messages(atOneMember, 1 << 10, 1));
@@ -148,6 +149,26 @@ record FloodLoad(Turn turn) {
         if (reply.startsWith("-")) {
             throw new IOException(words[0] + " has failed: " + reply);
         }
+    }
+
+    /// Connects until gRPC assigns another network thread than the flood's. On a shared thread, the
+    /// lock would wait for the flood inside this program. A machine with one core may have no other.
+    private Althing connectLocker(Althing flooder) {
+        for (int attempt = 1; ; attempt++) {
+            Althing locker = connect(0, "locker");
+            // Calls also advance gRPC's rotation of threads, so each attempt makes another number of them.
+            boolean isShared = !Collections.disjoint(callbackThreads(locker, 3), callbackThreads(flooder, 2 + attempt));
+            if (!isShared || attempt == CONNECTION_ATTEMPTS) {
+                turn.figures().note("client threads that the lock shares with the flood", isShared ? 1 : 0);
+                return locker;
+            }
+        }
+    }
+
+    private static List<Thread> callbackThreads(Althing client, int calls) {
+        return IntStream.range(0, calls)
+                .mapToObj(_ -> Turn.await(client.kv().put("key/0", "").future().thenApply(_ -> Thread.currentThread())))
+                .toList();
     }
 
     private Althing connect(int member, String user) {
