@@ -156,9 +156,10 @@ public record WriteAdmission(
             return false;
         }
         long freeBytes = module.history().bytesMaxWithTeams(quota.bytesMax(usage.of(module.number()), usage));
-        // Renewals and releases go on for longer, but they leave old versions too.
-        boolean hasReserve = !request.takesSpace() || module.workClass(request) == WorkClass.LIVENESS;
-        return oldBytes - freeBytes - limit > (hasReserve ? limit / 2 : 0);
+        // Renewals and releases go on for longer, but they leave old versions too. Releases end last,
+        // so that a team can release the locks that it has taken.
+        long renewalBytes = module.workClass(request) == WorkClass.LIVENESS ? limit / 4 : 0;
+        return oldBytes - freeBytes - limit > (request.takesSpace() ? renewalBytes : limit / 2);
     }
 
     /// Returns whether a command must be refused, because it needs a record in an audit log that

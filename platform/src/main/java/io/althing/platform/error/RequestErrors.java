@@ -23,7 +23,7 @@ public final class RequestErrors {
 
     public static final String STORED_BYTES_LIMIT = "the team or user would store more than its limit stored-bytes:"
             + " delete some of its data, or raise the limit with `ctl limit set`. Its old versions count too, until"
-            + " they are compacted";
+            + " they are compacted: a team that has written too much within --team-history must wait, not delete";
 
     public static final String FEATURE_FULL = "this feature has reached its quota and accepts no more data: delete some"
             + " of its data, or raise --feature-quota-bytes. `ctl doctor` shows what uses the space";

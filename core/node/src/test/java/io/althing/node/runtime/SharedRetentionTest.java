@@ -24,6 +24,7 @@ import io.althing.store.module.HistoryPolicy;
 import io.althing.store.module.ScriptModule;
 import io.althing.store.module.StateMachineModule;
 import io.althing.store.module.StateMachineModules;
+import io.althing.store.module.WorkClass;
 import io.althing.store.module.Workspace;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -114,7 +115,8 @@ class SharedRetentionTest {
     @Test
     void aBusyTeamIsRefusedBeforeAnotherLosesItsRecentHistory() {
         cluster = new VirtualCluster(root, 72, 1, 5, FeatureLevel.NEWEST);
-        cluster.modules = StateMachineModules.of(new LongHistory());
+        var module = new LongHistory();
+        cluster.modules = StateMachineModules.of(module);
         restart(1, new StorageQuota(800_000));
         addTeams();
         var member = cluster.member(ONE);
@@ -130,18 +132,22 @@ class SharedRetentionTest {
         long revision = member.store().revision();
 
         int applied = overwrites("shop", true);
+        module.workClass = WorkClass.LIVENESS;
+        int renewals = overwrites("shop", true);
+        module.workClass = WorkClass.ORDINARY;
         int finishing = overwrites("shop", false);
         assertThat(member.store().compactedRevision(SCRIPTS.number())).isLessThan(revision);
         assertThat(applied)
                 .as("the size of the history plus the limit, and the current version")
                 .isEqualTo(16);
-        assertThat(finishing).as("half of the limit more").isEqualTo(5);
+        assertThat(renewals).as("they leave a part of the reserve to releases").isEqualTo(3);
+        assertThat(renewals + finishing).as("half of the limit more").isEqualTo(5);
         assertThat(isApplied(ofBank)).isTrue();
         assertThat(isApplied(new Command.Put(Bytes.utf8("key"), Bytes.EMPTY, 0, false, false, false)
                         .onBehalfOf(Caller.of("shop"))))
                 .isTrue();
 
-        pass(3_500);
+        pass(3_460);
         assertThat(member.store().compactedRevision(SCRIPTS.number())).isLessThan(revision);
         pass(100);
         assertThat(overwrites("shop", true)).isGreaterThanOrEqualTo(10);
@@ -166,6 +172,13 @@ class SharedRetentionTest {
     }
 
     private static final class LongHistory implements StateMachineModule {
+        WorkClass workClass = WorkClass.ORDINARY;
+
+        @Override
+        public WorkClass workClass(Command.ModuleRequest request) {
+            return workClass;
+        }
+
         @Override
         public int number() {
             return SCRIPTS.number();
