@@ -64,6 +64,9 @@ jobs:
       - name: Run the tests of containers, which need root
         if: contains(matrix.folders, 'kubernetes')
         run: sudo -E env "PATH=$PATH" .ci/run --only ContainerNodeTest
+      - name: Run the tests of memory limits, which need root
+        if: matrix.folders == 'verification/acceptance'
+        run: sudo -E env "PATH=$PATH" .ci/run --only ContainerMemoryTest
       - name: Keep the test reports of a failed run
         if: failure()
         uses: actions/upload-artifact@v4

@@ -68,7 +68,7 @@
 
 {{- $memory := .Values.resources.limits.memory }}
 {{- if and (hasSuffix "Mi" $memory) (lt (trimSuffix "Mi" $memory | atoi) 1024) }}
-{{- $errors = append $errors (printf "resources.limits.memory is %s, and a busy member would be killed: give at least 1Gi." $memory) }}
+{{- $errors = append $errors (printf "resources.limits.memory is %s, which is too little for the smallest supported heap: give at least 1Gi." $memory) }}
 {{- end }}
 
 {{- $own := include "althing.flags" . }}

@@ -28,6 +28,7 @@ public final class ProgramFolder {
             PROGRAM + "ctl.jar",
             PROGRAM + "ctl-libraries.jar",
             PROGRAM + "tasks.classpath",
+            PROGRAM + "default-heap.sh",
             PROGRAM + "jvm.options");
 
     private ProgramFolder() {}

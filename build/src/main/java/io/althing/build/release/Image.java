@@ -85,6 +85,7 @@ final class Image {
         Path root = work.resolve("root");
         Path home =
                 Files.move(program, Files.createDirectories(root.resolve("opt")).resolve("althing"));
+        install("entrypoint", home);
         install("healthcheck", home);
         install("ctl", root.resolve("usr/local/bin"));
         String user = setting("user");

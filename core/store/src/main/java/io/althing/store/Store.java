@@ -270,6 +270,13 @@ public final class Store implements StoreView, KeyReads, AutoCloseable {
     }
 
     @Override
+    public void releaseMemory() {
+        versionCache.clear();
+        storeIndex.emptyCache();
+        engine.releaseMemory();
+    }
+
+    @Override
     public long compactedVersions() {
         return compactionTask.compactedVersions();
     }

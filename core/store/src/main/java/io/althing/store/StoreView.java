@@ -80,6 +80,9 @@ public interface StoreView {
     /// Returns how much of its cache the store uses. The call is cheap.
     CacheUsage cacheUsage();
 
+    /// Empties the caches and write buffers. It waits for the disk.
+    void releaseMemory();
+
     /// Returns the stored bytes and the leases of the user with this
     /// [io.althing.store.auth.User#account].
     AccountEntry account(long account);

@@ -85,6 +85,18 @@ class PagedIndexTest {
     }
 
     @Test
+    void releasedCachesAreEmptyAndLoseNoChange() {
+        fill();
+        apply(putOf("key 0", "after the checkpoint"));
+
+        store.releaseMemory();
+
+        assertThat(store.cacheUsage().usedBytes()).isZero();
+        assertThat(get("key 0")).isEqualTo("after the checkpoint");
+        IntStream.range(1, KEYS).forEach(i -> assertThat(get("key " + i)).isEqualTo("value " + i));
+    }
+
+    @Test
     void aStartReadsNoPageAndNoChangeBeforeTheCheckpoint() {
         fill();
         // A start that read these rows would now find no keys.

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/// Enlarges the Java heap once, when a member with the serial collector first comes under load. G1
-/// does that by itself.
+/// Enlarges the Java heap when a member with the serial collector comes under load. G1 does that
+/// by itself. [MemoryReturn] shrinks the heap again.
 ///
 /// A member starts with a small heap, because even an idle member eventually touches every page of
 /// its young generation. Under load, the small heap doubles the time spent in garbage collection.
@@ -45,9 +45,8 @@ record HeapGrowth(GarbageCollectorMXBean young, MemoryPoolMXBean old, ScheduledE
                 () -> {
                     if (young.getCollectionCount() - before >= BUSY_COLLECTIONS_PER_CHECK) {
                         grow();
-                    } else {
-                        checkLater();
                     }
+                    checkLater();
                 },
                 CHECK_MILLIS,
                 TimeUnit.MILLISECONDS);

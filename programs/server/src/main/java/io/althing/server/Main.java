@@ -13,6 +13,7 @@ import io.althing.node.CorruptDataException;
 import io.althing.node.MemberStartException;
 import io.althing.node.environment.FatalErrorHandler;
 import io.althing.node.recovery.Quarantine;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.feature.Features;
 import io.althing.protocol.etcd.EtcdOptions;
 import io.althing.server.bootstrap.ForcedNewCluster;
@@ -33,6 +34,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.logging.LogManager;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -124,7 +127,7 @@ public final class Main {
                 MemberSupervisor.CHECK_INTERVAL,
                 new ProcessHalt(config.storage().directory()),
                 real -> real,
-                server -> started(config, server));
+                _ -> started(config));
         LogSetup.configure(config.logs(), config.name(), supervisor::term);
         System.Logger log = System.getLogger(Main.class.getName());
         logSettings(settings, log);
@@ -138,6 +141,7 @@ public final class Main {
             return;
         }
         supervisor.start();
+        manageMemory(supervisor, log);
         Thread stop = Thread.ofPlatform().name("stop").unstarted(() -> {
             boolean isStoreClosed = supervisor.stop();
             log.log(System.Logger.Level.INFO, "event=stopped name={0}", config.name());
@@ -159,16 +163,31 @@ public final class Main {
         awaitSignal();
     }
 
-    private static void started(ServerConfig config, AlthingServer server) {
-        HeapGrowth.start(server.context().timers());
+    /// Lets the memory of this process follow its load, and warns if there is too little.
+    private static void manageMemory(MemberSupervisor supervisor, System.Logger log) {
+        var timer = Executors.newSingleThreadScheduledExecutor(
+                Thread.ofPlatform().name("memory").daemon().factory());
+        HeapGrowth.start(timer);
+        var memory = new MemoryReturn(supervisor::releaseMemory);
+        long seconds = MemoryReturn.CHECK_SECONDS;
+        Background.scheduleWithFixedDelay(timer, memory::check, seconds, seconds, TimeUnit.SECONDS);
         if (!HeapShare.isHeapSupported()) {
-            System.getLogger(Main.class.getName())
-                    .log(
-                            System.Logger.Level.WARNING,
-                            "event=heap_too_small note=\"a large command can exhaust this heap: give the member at"
-                                    + " least {0} MiB with -Xmx\"",
-                            HeapShare.SUPPORTED_HEAP_BYTES_MIN >> 20);
+            log.log(
+                    System.Logger.Level.WARNING,
+                    "event=heap_too_small note=\"a large command can exhaust this heap: give the member at"
+                            + " least {0} MiB with -Xmx, and twice as much memory\"",
+                    HeapShare.SUPPORTED_HEAP_BYTES_MIN >> 20);
         }
+        if (HeapShare.PROCESS.limitBytes() < HeapShare.PROCESS.neededBytes()) {
+            log.log(
+                    System.Logger.Level.WARNING,
+                    "event=memory_too_small note=\"the kernel may kill this member under load: give it at least"
+                            + " {0} MiB of memory, or a smaller heap\"",
+                    Math.ceilDiv(HeapShare.PROCESS.neededBytes(), 1 << 20));
+        }
+    }
+
+    private static void started(ServerConfig config) {
         System.getLogger(Main.class.getName())
                 .log(
                         System.Logger.Level.INFO,

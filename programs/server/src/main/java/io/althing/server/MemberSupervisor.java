@@ -11,6 +11,7 @@ import io.althing.node.environment.FatalErrorHandler;
 import io.althing.server.bootstrap.DiskProbe;
 import io.althing.server.config.ServerConfig;
 import io.althing.server.listener.WithdrawalListener;
+import io.althing.store.engine.EngineClosedException;
 import io.althing.store.engine.EngineFailure;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -207,6 +208,18 @@ final class MemberSupervisor implements AutoCloseable {
     private void failed(Throwable failure) {
         state = probe.isFull() ? DiskState.FULL : DiskState.FAILED;
         state.log(String.valueOf(failure.getMessage()));
+    }
+
+    /// Empties the caches and write buffers of the store, if the member is running.
+    void releaseMemory() {
+        try {
+            if (running.get() instanceof AlthingServer server) {
+                server.member().store().releaseMemory();
+            }
+        } catch (EngineClosedException | EngineFailure e) {
+            // A closed store holds no memory. After a failed flush, the next write fails and the member withdraws.
+            log().log(System.Logger.Level.DEBUG, "the store has not released its memory", e);
+        }
     }
 
     /// Returns the member's Raft term, or 0 while it is not running.

@@ -47,21 +47,27 @@ class HeapGrowthTest {
         }
     }
 
-    @Test
-    @Timeout(120)
-    void loadEnlargesTheYoungGenerationAndLeavesNoGarbageInTheOldOne() throws Exception {
+    /// Runs a program with the JVM options of a member.
+    static String outputOf(Class<?> program, String collector) throws Exception {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "@src/main/launch/jvm.options",
-                        "-XX:+UseSerialGC",
+                        collector,
                         "-Xmx512m",
                         "-cp",
-                        "target/classes:target/test-classes",
-                        BusyProgram.class.getName())
+                        System.getProperty("java.class.path"),
+                        program.getName())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
-        String[] mib = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).split(" ");
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).isZero();
+        return output;
+    }
+
+    @Test
+    @Timeout(120)
+    void loadEnlargesTheYoungGenerationAndLeavesNoGarbageInTheOldOne() throws Exception {
+        String[] mib = outputOf(BusyProgram.class, "-XX:+UseSerialGC").split(" ", -1);
         assertThat(Integer.parseInt(mib[0])).as("eden, MiB").isGreaterThanOrEqualTo(64);
         assertThat(Integer.parseInt(mib[1])).as("in the old generation, MiB").isLessThan(64);
     }

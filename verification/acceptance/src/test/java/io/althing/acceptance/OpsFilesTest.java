@@ -222,6 +222,7 @@ class OpsFilesTest {
         Path home = directory.resolve(javaVersion);
         Path bin = Files.createDirectories(home.resolve("bin"));
         Files.copy(ROOT.resolve("althing"), bin.resolve("althing"), StandardCopyOption.COPY_ATTRIBUTES);
+        Files.copy(ROOT.resolve("programs/server/src/main/launch/default-heap.sh"), home.resolve("default-heap.sh"));
         Files.createSymbolicLink(bin.resolve("java"), Path.of("/bin/echo"));
         Files.writeString(home.resolve("release"), "JAVA_VERSION=\"" + javaVersion + "\"\n");
         for (String file : List.of("PLATFORM", "althing.jar", "althing.aot")) {

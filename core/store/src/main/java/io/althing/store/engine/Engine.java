@@ -32,6 +32,9 @@ public interface Engine extends AutoCloseable {
     /// the writer's.
     void flush();
 
+    /// Frees the memory of write buffers and caches. May be called from any thread.
+    default void releaseMemory() {}
+
     /// Creates a consistent copy of everything written so far. The copy can be read as files while
     /// writes continue.
     Checkpoint checkpoint();

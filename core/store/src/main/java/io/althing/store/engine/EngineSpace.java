@@ -1,5 +1,6 @@
 package io.althing.store.engine;
 
+import io.althing.store.memory.HeapShare;
 import java.util.function.LongPredicate;
 
 /// The part of a disk that an engine may use. The defaults are for an engine whose disk has no
@@ -10,6 +11,11 @@ public interface EngineSpace {
     /// Returns the size of one file of the engine. A merge needs space for about six files.
     default long fileBytes() {
         return 64 << 20;
+    }
+
+    /// Returns how much memory the engine may use outside the heap.
+    default long memoryBytes() {
+        return HeapShare.PROCESS.storeBytes();
     }
 
     /// Returns how many bytes the merges that the engine starts by itself may write now. It is 0 if

@@ -102,6 +102,11 @@ public final class ReportingEngine implements Engine {
     }
 
     @Override
+    public void releaseMemory() {
+        engine.releaseMemory();
+    }
+
+    @Override
     public void flush() {
         engine.flush();
     }

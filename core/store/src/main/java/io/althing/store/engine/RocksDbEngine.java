@@ -59,8 +59,9 @@ final class RocksDbEngine implements Engine {
 
     private final ReadOptions reads = new ReadOptions();
 
-    /// Pages of the index are cached in the heap, so they bypass the cache of blocks.
-    private final ReadOptions pageReads = new ReadOptions().setFillCache(false);
+    /// Pages of the index are cached in the heap, so they bypass the cache of blocks, unless that
+    /// cache also holds the indexes of the files.
+    private final ReadOptions pageReads = new ReadOptions();
 
     private final WriteOptions writes = new WriteOptions().setDisableWAL(true);
     private final CloseLock closeLock = new CloseLock();
@@ -82,6 +83,7 @@ final class RocksDbEngine implements Engine {
         this.isReadOnly = isReadOnly;
         space.freeUp(OPEN_BYTES);
         this.options = new RocksDbOptions(space);
+        pageReads.setFillCache(options.isMemoryShort);
         var descriptors = new ArrayList<ColumnFamilyDescriptor>();
         descriptors.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, options.column));
         for (var column : Column.values()) {
@@ -249,6 +251,17 @@ final class RocksDbEngine implements Engine {
             database.flush(wait, families);
         } catch (RocksDBException e) {
             throw new EngineFailure("cannot flush the store in " + directory, e);
+        } finally {
+            closeLock.leave();
+        }
+    }
+
+    @Override
+    public void releaseMemory() {
+        flush();
+        closeLock.enter();
+        try {
+            options.emptyCache();
         } finally {
             closeLock.leave();
         }

@@ -1,5 +1,6 @@
 package io.althing.store.engine;
 
+import io.althing.store.memory.NativeMemory;
 import java.util.Properties;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -9,22 +10,25 @@ import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.Env;
 import org.rocksdb.Filter;
+import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileManager;
 
 /// The options with which RocksDB is opened. Outside the heap, it needs about 150 MB, and up to
-/// 15 MB for each GB of its files.
+/// 15 MB for each GB of its files. If less memory is available, it stays within
+/// [EngineSpace#memoryBytes].
 final class RocksDbOptions implements AutoCloseable {
     private static final long MIB = 1 << 20;
 
     private static final long BLOCK_CACHE_BYTES = 32 * MIB;
 
+    /// This much memory holds the memtables, the cache, and the indexes and filters of all open files.
+    private static final long AMPLE_BYTES = 768 * MIB;
+
     private static final int FILTER_BITS_PER_KEY = 10;
 
-    /// The size of a file, and the limit for the memtables of all columns together. Atomic flush
-    /// writes all of them at the same time.
     final long fileBytes;
 
     /// Whether RocksDB starts no merges by itself, because the disk is nearly full.
@@ -42,6 +46,14 @@ final class RocksDbOptions implements AutoCloseable {
     /// once, so that a compaction frees the disk even if nothing is written afterwards.
     final ColumnFamilyOptions changes;
 
+    /// The limit for the memtables of all columns together. Atomic flush writes all of them at the
+    /// same time. Up to three such sets exist.
+    private final long memtableBytes;
+
+    /// Whether the indexes and filters of files are kept in the cache.
+    final boolean isMemoryShort;
+
+    private final long cacheBytes;
     private final Cache blockCache;
     private final Filter filter = new BloomFilter(FILTER_BITS_PER_KEY);
 
@@ -49,7 +61,11 @@ final class RocksDbOptions implements AutoCloseable {
         fileBytes = space.fileBytes();
         isStopped = space.mergeSpaceBytes() == 0;
         files = new SstFileManager(Env.getDefault());
-        blockCache = new LRUCache(BLOCK_CACHE_BYTES);
+        memtableBytes = Math.min(fileBytes, space.memoryBytes() / 5);
+        isMemoryShort = space.memoryBytes() < AMPLE_BYTES;
+        cacheBytes = isMemoryShort ? space.memoryBytes() - 3 * memtableBytes : BLOCK_CACHE_BYTES;
+        // With four shards, each can hold the whole index of a file that was written with ample memory.
+        blockCache = isMemoryShort ? new LRUCache(cacheBytes, 2) : new LRUCache(cacheBytes);
         // RocksDB would write the name of the host into each file, and has no setter for this option.
         var withoutHost = new Properties();
         withoutHost.setProperty("db_host_id", "");
@@ -58,7 +74,7 @@ final class RocksDbOptions implements AutoCloseable {
         database = DBOptions.getDBOptionsFromProps(withoutHost)
                 .setAtomicFlush(true)
                 .setParanoidChecks(true)
-                .setDbWriteBufferSize(fileBytes)
+                .setDbWriteBufferSize(memtableBytes)
                 .setMaxBackgroundJobs(2)
                 .setMaxOpenFiles(512)
                 .setBytesPerSync(MIB)
@@ -95,10 +111,16 @@ final class RocksDbOptions implements AutoCloseable {
                 .setBlockSize(blockBytes)
                 .setFilterPolicy(filter)
                 .setFormatVersion(5);
+        if (isMemoryShort) {
+            // They grow with the data, so here the cache must limit them. Small partitions are quick to load.
+            table.setCacheIndexAndFilterBlocks(true)
+                    .setIndexType(IndexType.kTwoLevelIndexSearch)
+                    .setPartitionFilters(true);
+        }
         return options.setTableFormatConfig(table)
                 .setCompressionType(compression)
-                .setWriteBufferSize(fileBytes)
-                .setArenaBlockSize(Math.min(MIB, fileBytes / 32))
+                .setWriteBufferSize(memtableBytes)
+                .setArenaBlockSize(Math.min(MIB, memtableBytes / 32))
                 // New rows mostly overlap only the end of a level, but a merge rewrites whole files. So the files of
                 // the upper levels are small. Those of the lower levels are larger, so that few files must be open.
                 .setTargetFileSizeBase(fileBytes / 4)
@@ -114,6 +136,11 @@ final class RocksDbOptions implements AutoCloseable {
                 .setMemtablePrefixBloomSizeRatio(0.02)
                 .setMemtableWholeKeyFiltering(true)
                 .setMaxWriteBufferNumber(3);
+    }
+
+    void emptyCache() {
+        NativeMemory.setCacheCapacity(blockCache.getNativeHandle(), 0);
+        NativeMemory.setCacheCapacity(blockCache.getNativeHandle(), cacheBytes);
     }
 
     ColumnFamilyOptions of(Column which) {

@@ -234,6 +234,10 @@ public final class StoreIndex {
         return new CacheUsage(options.cacheBytes(), pager.cachedBytes() + valueBytes, pager.pageReads());
     }
 
+    public void emptyCache() {
+        pager.emptyCache();
+    }
+
     /// Reads all pages, and checks that the trees are consistent and that no page is leaked. This
     /// needs memory for each page, so it is meant for tests.
     ///

@@ -55,6 +55,12 @@ public final class VersionCache {
                 Integer.highestOneBit(Math.clamp(bytesMax / BYTES_PER_SLOT, WAYS, SLOTS_MAX)));
     }
 
+    public void clear() {
+        for (int slot = 0; slot < slots.length(); slot++) {
+            put(slot, null);
+        }
+    }
+
     public long usedBytes() {
         return bytes.get();
     }

@@ -61,6 +61,10 @@ public enum HeapShare {
     /// so they cannot shrink with the heap.
     public static final long SUPPORTED_HEAP_BYTES_MIN = 512L << 20;
 
+    /// The memory of this process.
+    public static final ProcessMemory PROCESS =
+            ProcessMemory.withHeap(Runtime.getRuntime().maxMemory());
+
     private final @Nullable HeapShare parent;
     private final double percent;
 
@@ -69,15 +73,10 @@ public enum HeapShare {
         this.percent = percent;
     }
 
-    /// Returns the maximum size of this process's heap.
-    static long heapBytes() {
-        return Runtime.getRuntime().maxMemory();
-    }
-
     /// Returns whether the heap of this process is large enough. Some collectors report up to an
     /// eighth less than the configured size.
     public static boolean isHeapSupported() {
-        return heapBytes() >= SUPPORTED_HEAP_BYTES_MIN / 8 * 7;
+        return PROCESS.heapBytes() >= SUPPORTED_HEAP_BYTES_MIN / 8 * 7;
     }
 
     /// Returns the class of this pool, or null if this share is a class.
@@ -92,7 +91,15 @@ public enum HeapShare {
 
     /// Returns the size of this share in this process.
     public long bytes() {
-        return bytesOf(heapBytes());
+        return bytesOf(PROCESS);
+    }
+
+    /// Returns the size of this share in a process. If its memory is short, the network buffers
+    /// shrink until a sixth of their budget is left for other members and for the allocator.
+    /// Responses shrink with them, because they are copied into these buffers.
+    long bytesOf(ProcessMemory process) {
+        boolean needsBuffers = this == DIRECT || parent == DIRECT || this == ANSWERS;
+        return bytesOf(Math.min(process.heapBytes(), needsBuffers ? process.networkBytes() / 3 * 4 : Long.MAX_VALUE));
     }
 
     /// Returns the size that this share has in a heap of the given size.

@@ -10,14 +10,18 @@ public final class MemoryPools {
 
     /// Creates empty pools for the heap of this process.
     public MemoryPools() {
-        this(HeapShare.heapBytes());
+        this(HeapShare.PROCESS);
     }
 
     /// Creates empty pools for a heap of the given size.
     public MemoryPools(long heapBytes) {
+        this(new ProcessMemory(Long.MAX_VALUE, heapBytes));
+    }
+
+    private MemoryPools(ProcessMemory process) {
         for (HeapShare share : HeapShare.values()) {
             MemoryPool parent = share.parent() instanceof HeapShare above ? get(above) : null;
-            pools.add(new MemoryPool(share, parent, share.bytesOf(heapBytes)));
+            pools.add(new MemoryPool(share, parent, share.bytesOf(process)));
         }
     }
 

@@ -49,6 +49,11 @@ final class PageCache {
         }
     }
 
+    synchronized void clear() {
+        queue.forEach(this::evict);
+        queue.clear();
+    }
+
     /// Evicts a node early, because the current trees no longer contain it.
     synchronized void release(PageRef ref) {
         evict(ref);

@@ -69,6 +69,11 @@ public final class Pager {
         return cache.usedBytes();
     }
 
+    /// Evicts all written nodes. Thread-safe.
+    public void emptyCache() {
+        cache.clear();
+    }
+
     /// Returns how many pages were read from the storage. Thread-safe.
     public long pageReads() {
         return reads.sum();

@@ -35,6 +35,17 @@ class MemoryPoolsTest {
     }
 
     @Test
+    void theNetworkPoolsAndTheStoreFitBesideTheDefaultHeaps() {
+        for (long[] mib : new long[][] {{512, 160}, {768, 336}, {1024, 512}, {2048, 1024}}) {
+            var process = new ProcessMemory(mib[0] << 20, mib[1] << 20);
+            long used = process.heapBytes() + process.storeBytes() + HeapShare.DIRECT.bytesOf(process);
+            assertThat(process.neededBytes()).isLessThanOrEqualTo(process.limitBytes());
+            assertThat(process.limitBytes() - used).as("left for the JVM").isGreaterThan(256 << 20);
+            assertThat(HeapShare.ANSWERS.bytesOf(process)).isBetween(16L << 20, HeapShare.OUTBOUND.bytesOf(process));
+        }
+    }
+
+    @Test
     void theClassesAddUpToLessThanTheHeapAndNoPoolExceedsItsClass() {
         long sum = 0;
         for (HeapShare share : HeapShare.values()) {

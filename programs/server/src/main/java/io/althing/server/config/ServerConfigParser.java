@@ -280,12 +280,13 @@ public final class ServerConfigParser {
     /// largest values could not be read with it. 0 selects the default.
     private long rangeBytes(Setting setting) {
         long bytes = number(setting, 0, 1L << 40);
+        long bytesMax = HeapShare.ANSWERS.bytesOf(HeapShare.PROCESS.heapBytes());
         if (bytes > 0 && bytes < RANGE_BYTES_MIN) {
             configErrors.add("--" + setting.flag + " " + bytes + " is less than " + RANGE_BYTES_MIN
                     + " bytes: the largest values could not be read; give more, or 0 for the default");
-        } else if (bytes > HeapShare.ANSWERS.bytes()) {
-            configErrors.add("--" + setting.flag + " " + bytes + " is more than a quarter of the heap, "
-                    + HeapShare.ANSWERS.bytes() + " bytes: give less, or give the member more heap");
+        } else if (bytes > bytesMax) {
+            configErrors.add("--" + setting.flag + " " + bytes + " is more than a quarter of the heap, " + bytesMax
+                    + " bytes: give less, or give the member more heap");
         }
         return bytes;
     }

@@ -51,7 +51,7 @@ public enum Setting {
     TEAM_HISTORY("1h", "age up to which no team can shorten the history of another"),
     MAX_REQUEST_BYTES("1572864", "most bytes of a request"),
     MAX_RANGE_BYTES("0", "most memory for one response; 0 for half of --max-ranges-bytes"),
-    MAX_RANGES_BYTES("0", "most memory for all responses in flight; 0 for a quarter of the heap"),
+    MAX_RANGES_BYTES("0", "most memory for all responses in flight; 0 for up to a quarter of the heap"),
     AUTO_COMPACTION_MODE("periodic", "periodic (retention is a time) or revision (a count)"),
     AUTO_COMPACTION_RETENTION(
             "0", "history to keep: a time such as 30m (hours without a unit), or a number of revisions; 0 keeps all"),

@@ -82,9 +82,11 @@ class FullPoolsTest {
 
     @Test
     void aMemberWhosePoolsAreAllFullKeepsServing() throws Exception {
+        String heap = (HeapShare.SUPPORTED_HEAP_BYTES_MIN >> 20) + "m";
         cluster = TestCluster.ofProcesses(root, 1, "--bcrypt-cost=4", "--auth-token-ttl=3600")
                 .withProtocols("kubernetes", "redis")
-                .withJvmOptions("-Xmx" + (HeapShare.SUPPORTED_HEAP_BYTES_MIN >> 20) + "m", "-XX:G1HeapRegionSize=1m");
+                // With a fixed heap, the member keeps its caches full.
+                .withJvmOptions("-Xms" + heap, "-Xmx" + heap, "-XX:G1HeapRegionSize=1m");
         cluster.startAll();
         fillKubernetes();
         ManagedChannel annsConnection = Requests.connect(cluster.clientPort(0));

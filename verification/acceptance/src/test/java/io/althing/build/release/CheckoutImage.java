@@ -13,7 +13,7 @@ public final class CheckoutImage {
     /// calls with their libraries. The second JIT compiler would only cost time in a short test.
     private static final String FROM_THIS_MACHINE = """
         cd "$1" && mkdir -p program mounted/runtime base/tmp
-        cp "$2/althing.jar" "$2/jvm.options" program
+        cp "$2/althing.jar" "$2/jvm.options" "$2/default-heap.sh" program
         cp -r "$2/lib" mounted
         ln -s /mounted/lib /mounted/runtime program
         printf '%s\\n' -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-BytecodeVerificationRemote >>program/jvm.options

@@ -4,6 +4,7 @@ import io.althing.bench.harness.BenchCluster;
 import io.althing.bench.harness.MeasuredSystem;
 import io.althing.testkit.RestartingCluster;
 import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.ServerCommand;
 import io.althing.testkit.process.ServerProgram;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -28,15 +29,24 @@ public record AlthingSystem(Path program, List<String> jvmOptions) implements Me
 
     @Override
     public BenchCluster start(Path folder, int members, List<String> protocols) {
+        return start(
+                folder,
+                members,
+                protocols,
+                member -> ServerProgram.in(program)
+                        .asLaunched(jvmOptions)
+                        .jvmOptions("-Xlog:gc:file=" + folder.resolve("gc-" + member + ".log") + "::filecount=0"));
+    }
+
+    /// Starts members with another command.
+    public static BenchCluster start(Path folder, int members, List<String> protocols, ServerCommand command) {
         List<String> withOwnPorts = protocols.stream()
                 .filter(name -> !name.equals(BenchCluster.ETCD) && !name.equals(BenchCluster.SDK))
                 .toList();
         // A run could use up any quota.
         TestCluster cluster = TestCluster.ofProcesses(folder, members, "--quota-backend-bytes=0")
                 .withProtocols(withOwnPorts.toArray(String[]::new))
-                .withCommand(member -> ServerProgram.in(program)
-                        .asLaunched(jvmOptions)
-                        .jvmOptions("-Xlog:gc:file=" + folder.resolve("gc-" + member + ".log") + "::filecount=0"));
+                .withCommand(command);
         if (protocols.contains("redis")) {
             RestartingCluster.advertise(cluster, "--redis-advertised-addresses", "redis");
         }
