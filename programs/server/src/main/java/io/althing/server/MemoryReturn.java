@@ -20,13 +20,14 @@ final class MemoryReturn {
     static final int QUIET_CHECKS = 6;
 
     /// G1 needs several cycles to find the garbage, compact the rest, and release the regions.
-    static final int SHRINK_CHECKS = 10;
+    static final int SHRINK_CHECKS = 15;
 
     /// A check is quiet if the member has allocated at most this part of its peak, and at most
     /// [#QUIET_BYTES_MAX].
     private static final int QUIET_PART = 4;
 
     private static final long QUIET_BYTES_MAX = CHECK_SECONDS * (32 << 20);
+    private static final long IDLE_BYTES_MAX = CHECK_SECONDS * (1 << 20);
 
     /// A lower peak is no burst.
     private static final long BURST_BYTES_MIN = CHECK_SECONDS * (16 << 20);
@@ -59,7 +60,9 @@ final class MemoryReturn {
             optionResets.pop().run();
         }
         // Also under load, because the free pages of the allocator count towards a container's limit.
-        NativeMemory.trim();
+        if (quietChecks > 0 || recentBytes > IDLE_BYTES_MAX) {
+            NativeMemory.trim();
+        }
     }
 
     /// G1 collects concurrently, because a full collection of a large heap could outlast the election
