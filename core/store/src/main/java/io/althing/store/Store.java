@@ -72,7 +72,6 @@ public final class Store implements StoreView, KeyReads, AutoCloseable {
     private final StoreOptions options;
     private final StoreIndex storeIndex;
     private final VersionCache versionCache;
-    private final CompactionTask compactionTask;
     private final StoreMaintenance maintenance;
     private final ReadOnlyKeys readOnlyKeys = new ReadOnlyKeys(KeyspaceId.CLIENTS);
     private volatile PublishedState publishedState;
@@ -96,7 +95,7 @@ public final class Store implements StoreView, KeyReads, AutoCloseable {
         this.pendingState = new PendingState(
                 engine, storeIndex, number -> keyspaces.get(number).versionReader(), publishedState);
         this.commandApplier = new CommandApplier(pendingState, modules);
-        this.compactionTask = new CompactionTask(engine, storeIndex.oldVersions(), modules.numbers());
+        var compactionTask = new CompactionTask(engine, storeIndex.oldVersions(), modules.numbers());
         this.maintenance = new StoreMaintenance(
                 storeIndex, compactionTask, () -> publishedState.progress(), this::checkpointIndex);
     }
@@ -258,11 +257,6 @@ public final class Store implements StoreView, KeyReads, AutoCloseable {
         storeIndex.checkpoint(revision(), applied().timeMillis());
     }
 
-    /// Checks the structure of the index; see [StoreIndex#verify]. Call it on the apply thread.
-    public void verifyIndex() {
-        storeIndex.verify();
-    }
-
     @Override
     public CacheUsage cacheUsage() {
         return storeIndex.cacheUsage(
@@ -272,13 +266,12 @@ public final class Store implements StoreView, KeyReads, AutoCloseable {
     @Override
     public void releaseMemory() {
         versionCache.clear();
-        storeIndex.emptyCache();
-        engine.releaseMemory();
+        storeIndex.releaseMemory();
     }
 
     @Override
     public long compactedVersions() {
-        return compactionTask.compactedVersions();
+        return maintenance.compactedVersions();
     }
 
     /// Makes the published state durable, and returns the applied position that is now on disk.

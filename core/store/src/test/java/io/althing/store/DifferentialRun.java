@@ -79,7 +79,7 @@ final class DifferentialRun {
                 // To the end.
             }
             checkPublished();
-            store.verifyIndex();
+            store.maintenance().verifyIndex();
             return store.applied().stateHash();
         } catch (Throwable e) {
             throw new AssertionError(name + " at index " + index, e);
@@ -207,7 +207,7 @@ final class DifferentialRun {
         home.crash(random);
         hub = new WatchHub();
         store = Store.open(home.open(), hub, options);
-        store.verifyIndex();
+        store.maintenance().verifyIndex();
         long from = store.applied().index();
         assertThat(from).isLessThanOrEqualTo(index);
         assertThat(log.isEmpty() || log.firstKey() <= from + 1).isTrue();

@@ -158,7 +158,7 @@ class PagedIndexTest {
                 restart();
             }
         }
-        store.verifyIndex();
+        store.maintenance().verifyIndex();
         apply(new Command.DeleteRange(StoreFixture.all(), false));
         store.checkpointIndex();
         nowMillis += RETENTION_MILLIS;

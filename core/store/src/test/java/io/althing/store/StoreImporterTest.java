@@ -44,7 +44,7 @@ class StoreImporterTest {
                     1, 100, storeSnapshot.applied().revision(), storeSnapshot.compactedRevision(), new byte[] {7});
         }
         Store copy = Store.open(engine);
-        copy.verifyIndex();
+        copy.maintenance().verifyIndex();
         assertThat(copy.applied().stateHash()).isEqualTo(applied.stateHash());
         return copy;
     }

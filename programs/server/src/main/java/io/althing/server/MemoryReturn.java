@@ -32,6 +32,8 @@ final class MemoryReturn {
     /// A lower peak is no burst.
     private static final long BURST_BYTES_MIN = CHECK_SECONDS * (16 << 20);
 
+    private static final long FULL_COLLECTION_BYTES_MAX = 512 << 20;
+
     private final Runnable releaseCaches;
     private final Deque<Runnable> optionResets = new ArrayDeque<>();
     private long allocatedBytes = allocatedBytes();
@@ -71,7 +73,8 @@ final class MemoryReturn {
         setOption("MinHeapFreeRatio", "10");
         setOption("MaxHeapFreeRatio", "30");
         setOption("G1PeriodicGCInterval", "3000");
-        if (options().getVMOption("UseSerialGC").getValue().equals("true")) {
+        if (options().getVMOption("UseSerialGC").getValue().equals("true")
+                && Runtime.getRuntime().totalMemory() <= FULL_COLLECTION_BYTES_MAX) {
             System.gc();
         }
     }

@@ -210,7 +210,7 @@ public final class Simulation {
     private void checkStores() {
         StateMachineModules modules = Features.stateMachines();
         for (SimMember member : cluster.up()) {
-            member.member().store().verifyIndex();
+            member.member().store().maintenance().verifyIndex();
             modules.all()
                     .forEach(module ->
                             module.checkInvariants(member.member().store().keys(module.number())));
@@ -282,7 +282,7 @@ public final class Simulation {
             if (member.takeHasRun()) {
                 Raft.RaftStatus consensus = member.member().control().consensus();
                 if (member.takeHasStarted()) {
-                    member.member().store().verifyIndex();
+                    member.member().store().maintenance().verifyIndex();
                     members.started(member.id, member.disk.isDamaged());
                     raftSafety.started(consensus, member.disk.isDamaged());
                 }

@@ -61,7 +61,7 @@ final class StoreScenarios {
             }
         };
         inParallel(apply, () -> readLatest(store), () -> readPast(store));
-        store.verifyIndex();
+        store.maintenance().verifyIndex();
     }
 
     private static void readLatest(Store store) {

@@ -234,8 +234,10 @@ public final class StoreIndex {
         return new CacheUsage(options.cacheBytes(), pager.cachedBytes() + valueBytes, pager.pageReads());
     }
 
-    public void emptyCache() {
+    /// Evicts all written pages, and frees the memory of the engine. Thread-safe.
+    public void releaseMemory() {
         pager.emptyCache();
+        engine.releaseMemory();
     }
 
     /// Reads all pages, and checks that the trees are consistent and that no page is leaked. This

@@ -24,6 +24,16 @@ public final class StoreMaintenance {
         this.checkpoint = checkpoint;
     }
 
+    /// Checks the structure of the index; see [StoreIndex#verify].
+    public void verifyIndex() {
+        storeIndex.verify();
+    }
+
+    /// Returns how many old versions were deleted. Any thread may call this.
+    public long compactedVersions() {
+        return compactionTask.compactedVersions();
+    }
+
     /// Returns whether [#compactStep] has work.
     public boolean isCompactionDue() {
         return compactionTask.hasWork(published.get().compacted());

@@ -188,7 +188,7 @@ public final class StandbySimulation {
                     throw new AssertionError(
                             "member " + each.id + " has differed: " + store.sites() + ", " + store.alarms());
                 }
-                store.verifyIndex();
+                store.maintenance().verifyIndex();
                 CoordinationModule.MACHINE.checkInvariants(store.keys(CoordinationModule.MACHINE.number()));
             }
         }
