@@ -6,6 +6,7 @@ import io.althing.store.data.KeyRange;
 import io.althing.store.encoding.MetaRows;
 import io.althing.store.engine.Column;
 import io.althing.store.engine.Engine;
+import java.util.function.Function;
 
 /// Reads the audit log, which records administrative changes (of users, roles and members, for
 /// example) with their user and time. Thread-safe.
@@ -42,15 +43,15 @@ public final class AuditLogReader {
     }
 
     private final Engine engine;
-    private final AuditLogWriter writer;
+    private final Function<String, TeamStart> teamStarts;
 
-    AuditLogReader(Engine engine, AuditLogWriter writer) {
+    AuditLogReader(Engine engine, Function<String, TeamStart> teamStarts) {
         this.engine = engine;
-        this.writer = writer;
+        this.teamStarts = teamStarts;
     }
 
     public TeamStart startOfTeam(String name) {
-        return writer.startOfTeam(name);
+        return teamStarts.apply(name);
     }
 
     /// Passes the published records to the visitor, the oldest first.

@@ -64,7 +64,7 @@ final class AuditLogWriter {
 
     static AuditLogWriter load(Engine engine) {
         var writer = new AuditLogWriter();
-        new AuditLogReader(engine, writer).read(0, (place, record) -> {
+        new AuditLogReader(engine, writer::startOfTeam).read(0, (place, record) -> {
             writer.remember(place, record, record.encode().length);
             return true;
         });

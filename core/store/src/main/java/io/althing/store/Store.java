@@ -442,7 +442,7 @@ public final class Store implements StoreView, KeyReads, AutoCloseable {
 
     @Override
     public AuditLogReader auditLog() {
-        return new AuditLogReader(engine, pendingState.audit);
+        return new AuditLogReader(engine, pendingState.audit::startOfTeam);
     }
 
     @Override
