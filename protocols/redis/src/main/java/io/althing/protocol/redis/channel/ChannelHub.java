@@ -8,8 +8,11 @@ import io.althing.feature.redis.state.data.RedisTables;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.read.ChangeFeed;
 import io.althing.store.StoreView;
+import io.althing.store.auth.Caller;
+import io.althing.store.auth.Team;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.Limit;
+import io.althing.store.share.FairShares;
 import io.althing.store.watch.KeyEvent;
 import java.util.HashMap;
 import java.util.List;
@@ -58,6 +61,27 @@ public final class ChannelHub implements ChangeFeed.Listener, AutoCloseable {
 
         /// Returns the name of the subscriber's user, or an empty string if there is none.
         String user();
+
+        boolean mayRead(Bytes channel);
+    }
+
+    /// The subscriptions of one team, or those of all users outside of the teams. They are kept
+    /// apart, so that one team's subscriptions change no reply to another team.
+    private static final class TeamSubscriptions {
+        final Map<Bytes, Set<Receiver>> channels = new ConcurrentHashMap<>();
+        final Map<Bytes, Set<Receiver>> patterns = new ConcurrentHashMap<>();
+
+        /// The number of patterns of each receiver that has any.
+        final Map<Receiver, Integer> patternCounts = new ConcurrentHashMap<>();
+
+        Map<Bytes, Set<Receiver>> tableOf(Interest interest) {
+            return interest.isPattern ? patterns : channels;
+        }
+
+        /// Returns no patterns if none of their receivers may read the channel.
+        Map<Bytes, Set<Receiver>> patternsFor(Bytes channel) {
+            return patternCounts.keySet().stream().anyMatch(each -> each.mayRead(channel)) ? patterns : Map.of();
+        }
     }
 
     private static final class TooCostly extends RuntimeException {
@@ -65,8 +89,7 @@ public final class ChannelHub implements ChangeFeed.Listener, AutoCloseable {
     }
 
     private final ProtocolContext context;
-    private final Map<Bytes, Set<Receiver>> channels = new ConcurrentHashMap<>();
-    private final Map<Bytes, Set<Receiver>> patterns = new ConcurrentHashMap<>();
+    private final Map<String, TeamSubscriptions> teams = new ConcurrentHashMap<>();
 
     /// The feed of published messages, which is opened for the first subscriber.
     @GuardedBy("this")
@@ -76,16 +99,22 @@ public final class ChannelHub implements ChangeFeed.Listener, AutoCloseable {
         this.context = context;
     }
 
-    private Map<Bytes, Set<Receiver>> tableOf(Interest interest) {
-        return interest.isPattern ? patterns : channels;
+    /// Returns the subscriptions that a user may count, which are all except those of other teams.
+    private Stream<TeamSubscriptions> visibleTo(String user) {
+        return Team.isOwnRole(user)
+                ? Stream.of(user, FairShares.NO_OWNER).flatMap(name -> Stream.ofNullable(teams.get(name)))
+                : teams.values().stream();
     }
 
     /// Adds a subscription. The receiver gets every matching message that this member applies after
     /// this call.
     public synchronized void add(Interest interest, Receiver receiver) {
-        tableOf(interest)
-                .computeIfAbsent(interest.name, _ -> ConcurrentHashMap.newKeySet())
-                .add(receiver);
+        String owner = Team.isOwnRole(receiver.user()) ? receiver.user() : FairShares.NO_OWNER;
+        TeamSubscriptions team = teams.computeIfAbsent(owner, _ -> new TeamSubscriptions());
+        var receivers = team.tableOf(interest).computeIfAbsent(interest.name, _ -> ConcurrentHashMap.newKeySet());
+        if (receivers.add(receiver) && interest.isPattern) {
+            team.patternCounts.merge(receiver, 1, Integer::sum);
+        }
         if (feed == null) {
             StoreView store = context.member().store();
             feed = new ChangeFeed(
@@ -98,8 +127,16 @@ public final class ChannelHub implements ChangeFeed.Listener, AutoCloseable {
     }
 
     public synchronized void remove(Interest interest, Receiver receiver) {
-        tableOf(interest)
-                .computeIfPresent(interest.name, (_, all) -> all.remove(receiver) && all.isEmpty() ? null : all);
+        // The receiver's user may have changed since it has subscribed.
+        for (TeamSubscriptions team : teams.values()) {
+            if (team.tableOf(interest).get(interest.name) instanceof Set<Receiver> all && all.remove(receiver)) {
+                team.tableOf(interest).remove(interest.name, Set.of());
+                if (interest.isPattern) {
+                    team.patternCounts.computeIfPresent(receiver, (_, count) -> count == 1 ? null : count - 1);
+                }
+            }
+        }
+        teams.values().removeIf(team -> team.channels.isEmpty() && team.patterns.isEmpty());
     }
 
     @Override
@@ -107,22 +144,23 @@ public final class ChannelHub implements ChangeFeed.Listener, AutoCloseable {
         var stepsByUser = new HashMap<String, AtomicLong>();
         for (KeyEvent event : events) {
             if (!event.isDelete()) {
-                deliver(
-                        RedisTables.MESSAGES.rowOf(event.pair()).value(),
-                        event.pair().modRevision(),
-                        stepsByUser);
+                var message = RedisTables.MESSAGES.rowOf(event.pair()).value();
+                teams.values()
+                        .forEach(team -> deliver(team, message, event.pair().modRevision(), stepsByUser));
             }
         }
     }
 
     /// Passes a message to the subscribers at this member.
     public void deliver(RedisTables.Published message, long revision) {
-        deliver(message, revision, new HashMap<>());
+        teams.values().forEach(team -> deliver(team, message, revision, new HashMap<>()));
     }
 
-    private void deliver(RedisTables.Published message, long revision, Map<String, AtomicLong> stepsByUser) {
+    private static void deliver(
+            TeamSubscriptions team, RedisTables.Published message, long revision, Map<String, AtomicLong> stepsByUser) {
         var exact = new Interest(false, message.channel());
-        channels.getOrDefault(message.channel(), Set.of()).forEach(each -> each.receive(exact, message, revision));
+        team.channels.getOrDefault(message.channel(), Set.of()).forEach(each -> each.receive(exact, message, revision));
+        var patterns = revision == Long.MAX_VALUE ? team.patterns : team.patternsFor(message.channel());
         patterns.forEach((pattern, receivers) -> {
             AtomicLong steps = stepCounterOf(receivers, stepsByUser);
             try {
@@ -165,7 +203,8 @@ public final class ChannelHub implements ChangeFeed.Listener, AutoCloseable {
     @Override
     public long restart() {
         long revision = context.member().store().revision();
-        Stream.of(channels, patterns)
+        teams.values().stream()
+                .flatMap(team -> Stream.of(team.channels, team.patterns))
                 .flatMap(table -> table.values().stream())
                 .flatMap(Set::stream)
                 .forEach(Receiver::disconnect);
@@ -174,7 +213,7 @@ public final class ChannelHub implements ChangeFeed.Listener, AutoCloseable {
 
     /// Returns the number of subscriptions to this channel on this member, not counting patterns.
     public int subscribersOf(Bytes channel) {
-        return channels.getOrDefault(channel, Set.of()).size();
+        return subscribersOf(new Interest(false, channel), FairShares.NO_OWNER);
     }
 
     /// Returns the number of subscriptions on this member that match the channel, including
@@ -184,10 +223,12 @@ public final class ChannelHub implements ChangeFeed.Listener, AutoCloseable {
         int count = subscribersOf(channel);
         LongConsumer steps = limitedSteps();
         try {
-            for (var pattern : patterns.entrySet()) {
-                count += RedisGlob.matches(pattern.getKey(), channel, steps)
-                        ? pattern.getValue().size()
-                        : 0;
+            for (TeamSubscriptions team : teams.values()) {
+                for (var pattern : team.patternsFor(channel).entrySet()) {
+                    count += RedisGlob.matches(pattern.getKey(), channel, steps)
+                            ? pattern.getValue().size()
+                            : 0;
+                }
             }
             return count;
         } catch (TooCostly _) {
@@ -195,39 +236,46 @@ public final class ChannelHub implements ChangeFeed.Listener, AutoCloseable {
         }
     }
 
-    int subscribersOf(Interest interest) {
-        return tableOf(interest).getOrDefault(interest.name, Set.of()).size();
+    int subscribersOf(Interest interest, String user) {
+        int count = 0;
+        for (TeamSubscriptions team : interest.isPattern ? visibleTo(user).toList() : teams.values()) {
+            count +=
+                    team.tableOf(interest).getOrDefault(interest.name, Set.of()).size();
+        }
+        return count;
     }
 
     /// Returns up to `limit` of the patterns and channels that have subscribers, the patterns
     /// first.
-    List<Interest> interests(int limit) {
-        return Stream.concat(
-                        patterns.keySet().stream().map(name -> new Interest(true, name)),
-                        channels.keySet().stream().map(name -> new Interest(false, name)))
+    List<Interest> interests(int limit, String user) {
+        return Stream.of(true, false)
+                .flatMap(isPattern -> visibleTo(user)
+                        .flatMap(team -> (isPattern ? team.patterns : team.channels)
+                                .keySet().stream().limit(limit))
+                        .map(name -> new Interest(isPattern, name)))
                 .limit(limit)
                 .toList();
     }
 
     public boolean isEmpty() {
-        return channels.isEmpty() && patterns.isEmpty();
+        return teams.isEmpty();
     }
 
     /// Returns the operation with the subscriber counts of this member attached, from which its
     /// `PUBLISH` commands compute their replies.
-    public RedisOperation.Execute withSubscribers(RedisOperation.Execute operation) {
+    public RedisOperation.Execute withSubscribers(RedisOperation.Execute operation, Caller caller) {
         return isEmpty()
                 ? operation
                 : operation.withSubscribers(SubscriberCounts.of(
-                        operation.commands(), this, context.member().store()));
+                        operation.commands(), caller, this, context.member().store()));
     }
 
     public int channelCount() {
-        return channels.size();
+        return teams.values().stream().mapToInt(team -> team.channels.size()).sum();
     }
 
-    public int patternCount() {
-        return patterns.size();
+    public int patternCount(String user) {
+        return visibleTo(user).mapToInt(team -> team.patterns.size()).sum();
     }
 
     @Override

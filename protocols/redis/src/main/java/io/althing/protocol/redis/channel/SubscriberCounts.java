@@ -7,12 +7,14 @@ import io.althing.feature.redis.state.command.RedisWords;
 import io.althing.feature.redis.state.command.SubscriberCount;
 import io.althing.feature.redis.state.data.RedisTables;
 import io.althing.store.StoreView;
+import io.althing.store.auth.Caller;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.Limit;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -26,7 +28,7 @@ public final class SubscriberCounts {
             per = Limit.Per.CLUSTER,
             unit = Limit.Unit.BYTES,
             beyond = "PUBLISH does not count the others; channels that the commands name come first",
-            unshared = "it changes only the number that PUBLISH returns, and no delivery")
+            unshared = "the subscriptions of other teams do not count")
     public static final int BYTES_MAX = 4 << 10;
 
     /// The maximum number of bytes of stored scripts that are searched for channel names. A short
@@ -42,7 +44,7 @@ public final class SubscriberCounts {
 
     /// Returns the subscriber counts to send with these commands. The list is empty if the commands
     /// do not publish, so that the log entries of the usual lock scripts stay small.
-    static List<SubscriberCount> of(List<RedisWords> commands, ChannelHub hub, StoreView store) {
+    static List<SubscriberCount> of(List<RedisWords> commands, Caller caller, ChannelHub hub, StoreView store) {
         List<Bytes> named = new ArrayList<>();
         boolean mayPublish = false;
         Set<String> digests = new HashSet<>();
@@ -71,14 +73,15 @@ public final class SubscriberCounts {
                 .flatMap(word -> Stream.concat(Stream.of(word), quotedIn(word)))
                 .filter(channel -> hub.subscribersOf(channel) > 0)
                 .forEach(channel -> interests.add(new ChannelHub.Interest(false, channel)));
-        interests.addAll(hub.interests(BYTES_MAX / ENTRY_BYTES));
+        String user = store.auth().payerOf(Objects.requireNonNullElse(caller.user(), ""));
+        interests.addAll(hub.interests(BYTES_MAX / ENTRY_BYTES, user));
         List<SubscriberCount> counts = new ArrayList<>();
         long freeBytes = BYTES_MAX;
         for (ChannelHub.Interest each : interests) {
             long bytes = (long) ENTRY_BYTES + each.name().length();
             if (bytes <= freeBytes) {
                 freeBytes -= bytes;
-                counts.add(new SubscriberCount(each.name(), each.isPattern(), hub.subscribersOf(each)));
+                counts.add(new SubscriberCount(each.name(), each.isPattern(), hub.subscribersOf(each, user)));
             }
         }
         return counts;

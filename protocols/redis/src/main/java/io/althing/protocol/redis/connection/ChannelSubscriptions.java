@@ -87,7 +87,8 @@ final class ChannelSubscriptions implements ChannelHub.Receiver {
         return nameBytes;
     }
 
-    private boolean mayRead(Bytes channel) {
+    @Override
+    public boolean mayRead(Bytes channel) {
         return session.rights().allows(RedisRights.CHANNELS, channel, false);
     }
 
@@ -208,7 +209,7 @@ final class ChannelSubscriptions implements ChannelHub.Receiver {
     /// Executes `PUBSUB`. The numbers cover only the subscriptions on this member.
     RedisReply describe(RedisWords words) {
         return switch (words.option(1)) {
-            case "numpat" -> integer(hub.patternCount());
+            case "numpat" -> integer(hub.patternCount(user()));
             case "numsub" ->
                 array(words.from(2).stream()
                         .flatMap(name -> Stream.of(bulk(name), integer(mayRead(name) ? hub.subscribersOf(name) : 0))));

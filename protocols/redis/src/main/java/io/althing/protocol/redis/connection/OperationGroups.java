@@ -82,7 +82,9 @@ record OperationGroups(RedisEnvironment environment) {
                         .cacheFirstReads()
                         .read(
                                 caller,
-                                () -> group.stream().map(this::withSubscribers).toList())
+                                () -> group.stream()
+                                        .map(one -> withSubscribers(one, caller))
+                                        .toList())
                         .thenCompose(counted -> propose(connection, caller, group, counted))
                         .exceptionally(failure -> Collections.nCopies(group.size(), failed(failure, false)));
             }
@@ -92,8 +94,10 @@ record OperationGroups(RedisEnvironment environment) {
     }
 
     /// Returns the operation to propose. Counting the subscribers reads the sources of scripts.
-    private RedisOperation.Execute withSubscribers(Awaited awaited) {
-        return awaited.countsSubscribers() ? environment.hub.withSubscribers(awaited.operation()) : awaited.operation();
+    private RedisOperation.Execute withSubscribers(Awaited awaited, Caller caller) {
+        return awaited.countsSubscribers()
+                ? environment.hub.withSubscribers(awaited.operation(), caller)
+                : awaited.operation();
     }
 
     private CompletableFuture<List<RedisReply>> propose(

@@ -105,7 +105,8 @@ final class RedisSession {
         return environment.context.member().store().auth();
     }
 
-    RedisRights rights() {
+    /// Thread-safe, because the publishers of messages ask for the rights of subscribers.
+    synchronized RedisRights rights() {
         AuthState auth = auth();
         Caller caller = caller();
         if (auth != rightsSource || !caller.equals(rightsCaller)) {

@@ -18,6 +18,7 @@ import io.althing.feature.redis.state.data.RedisTables;
 import io.althing.feature.redis.state.reply.RedisReply;
 import io.althing.node.Member;
 import io.althing.store.data.Bytes;
+import io.althing.store.share.FairShares;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -97,7 +98,7 @@ record ServerCommands(RedisSession session) {
                         "total_connections_received:" + environment.lastConnectionId.get(),
                         "total_commands_processed:" + environment.commands.sum(),
                         "pubsub_channels:" + environment.hub.channelCount(),
-                        "pubsub_patterns:" + environment.hub.patternCount()),
+                        "pubsub_patterns:" + environment.hub.patternCount(FairShares.NO_OWNER)),
                 // Report no replicas, because a client that sees replicas waits for them after each lock.
                 List.of("Replication", member.isPrimary() ? "role:master" : "role:slave", "connected_slaves:0"),
                 List.of("Cluster", "cluster_enabled:0"),
