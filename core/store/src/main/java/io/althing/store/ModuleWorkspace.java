@@ -77,6 +77,12 @@ final class ModuleWorkspace implements Workspace {
     }
 
     @Override
+    public Bytes keyAt(KeyRange range, int position) {
+        return Bytes.wrap(
+                IndexRanges.entryAt(keyspace.keys(), range, position, budget()).key());
+    }
+
+    @Override
     public int count(KeyRange range) {
         return keyspace.count(range);
     }
@@ -220,16 +226,13 @@ final class ModuleWorkspace implements Workspace {
     @Override
     public RangeUse useOf(KeyRange range, int samplesMax) {
         long account = pendingState.accounts().accountAfter(0);
-        var keys = keyspace.keys();
-        int first = IndexRanges.firstRank(keys, range);
         int count = count(range);
         int stride = Math.ceilDiv(count, samplesMax);
         long bytes = 0;
         long ownBytes = 0;
         long ownRows = 0;
         for (int i = 0; i < count; i += stride) {
-            KeyEntry entry = keys.slice(first + i, 1, _ -> {}).getFirst();
-            budget().lookUp(entry.key().length);
+            KeyEntry entry = IndexRanges.entryAt(keyspace.keys(), range, i, budget());
             long rows = Math.min(stride, count - i);
             long size = rows * (entry.key().length + entry.valueBytes);
             bytes += size;

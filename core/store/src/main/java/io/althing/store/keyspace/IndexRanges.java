@@ -28,6 +28,13 @@ public final class IndexRanges {
         return countFrom(firstRank(keys, range), keys, range);
     }
 
+    public static KeyEntry entryAt(Tree<KeyEntry> keys, KeyRange range, int position, WorkBudget budget) {
+        KeyEntry entry =
+                keys.slice(firstRank(keys, range) + position, 1, _ -> {}).getFirst();
+        budget.lookUp(entry.key().length);
+        return entry;
+    }
+
     private static int countFrom(int firstRank, Tree<KeyEntry> keys, KeyRange range) {
         int end = range.to() == null ? keys.size() : keys.rank(range.to().array());
         return Math.max(0, end - firstRank);

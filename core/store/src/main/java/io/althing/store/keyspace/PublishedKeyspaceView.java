@@ -128,6 +128,12 @@ public record PublishedKeyspaceView(
     }
 
     @Override
+    public Bytes keyAt(KeyRange range, int position) {
+        return readIndex(() -> Bytes.wrap(
+                IndexRanges.entryAt(state.keys(), range, position, budget).key()));
+    }
+
+    @Override
     public int count(KeyRange range) {
         budget.lookUp(range.from().length());
         return readIndex(() -> IndexRanges.count(state.keys(), range));

@@ -45,6 +45,12 @@ public interface KeyspaceView {
     /// Returns the number of keys in a range. The call is cheap, even for many keys.
     int count(KeyRange range);
 
+    /// Returns the key at a position of a range, which must be less than [#count]. The call is
+    /// cheap on the store's own views.
+    default Bytes keyAt(KeyRange range, int position) {
+        return rangeWithoutValues(range, position + 1).getLast().key();
+    }
+
     /// Returns the total size in bytes of all keys and values. The call is cheap on a view that the
     /// store has published.
     default long liveBytes() {

@@ -53,7 +53,9 @@ final class DueTransactions {
         runTimers(TIMERS);
         runTimers(DEADLINES);
         long expiredMillis = log.time().timestampAgo(keepMillis);
-        int surplus = Math.min(log.reader.surplus(overMax), DELETIONS_MAX);
+        var locks = SurplusLocks.of(keys);
+        delete(locks.ofLargeTeams(), expiredMillis);
+        int surplus = Math.min(log.reader.surplus(overMax, locks), DELETIONS_MAX);
         if (surplus > 0) {
             delete(ENDED.all().surplus(keys, surplus, each -> accountOf(each.transaction())), expiredMillis);
         }

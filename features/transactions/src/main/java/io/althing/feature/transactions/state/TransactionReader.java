@@ -415,18 +415,19 @@ public final class TransactionReader {
         if (endedMillis == Long.MAX_VALUE) {
             return dueMillis;
         }
-        return surplus(TransactionsModule.OVER_MAX) > 0
+        var locks = SurplusLocks.of(keys);
+        return surplus(TransactionsModule.OVER_MAX, locks) > 0
+                        || !locks.ofLargeTeams().isEmpty()
                 ? 0
                 : Math.min(dueMillis, keys.time().endOf(endedMillis, keepMillis));
     }
 
     /// Returns how many finished transactions must lose their details before their retention ends.
     /// See [TransactionsModule#OVER_MAX] and [TransactionsModule#LOCKS_MAX].
-    int surplus(int overMax) {
-        boolean hasTooManyLocks = LOCKS.all().count(keys) > TransactionsModule.LOCKS_MAX;
+    int surplus(int overMax, SurplusLocks locks) {
         int ended = ENDED.all().count(keys);
         int surplus = ended - overMax;
-        return hasTooManyLocks ? ended : surplus < Math.min(SURPLUS_MIN, overMax) ? 0 : surplus;
+        return locks.dropsOldest() ? ended : surplus < Math.min(SURPLUS_MIN, overMax) ? 0 : surplus;
     }
 
     /// Returns the counts for metrics. This is cheap.

@@ -41,14 +41,14 @@ public final class TransactionsModule extends TypedStateMachine<TransactionReque
             harmless = "their ids and outcomes stay for the whole retention")
     public static final int OVER_MAX = 20_000;
 
-    /// The number of row locks above which finished transactions lose their details early, oldest
-    /// first. A lock's row stays as long as the details of its transaction.
+    /// The number of row locks above which finished transactions lose their details early: the
+    /// oldest, or those of the teams with many locks. A lock's row stays as long as these details.
     @Limit(
             of = "row locks of all transactions",
             per = Limit.Per.CLUSTER,
-            beyond = "the oldest finished transactions lose their branches",
+            beyond = "finished transactions lose their branches",
             harmless = "their ids and outcomes stay for the whole retention",
-            unshared = "it refuses nothing, and must free the locks of any finished transaction")
+            shared = true)
     public static final int LOCKS_MAX = 200_000;
 
     @Limit(
