@@ -12,6 +12,7 @@ import io.althing.platform.read.OwnState;
 import io.althing.platform.read.ReadPermission;
 import io.althing.platform.read.ReadQueue;
 import io.althing.store.auth.Caller;
+import io.althing.store.auth.Team;
 import io.althing.store.command.RangeQuery;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
@@ -24,6 +25,7 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Function;
@@ -130,6 +132,14 @@ public final class SearchService extends SearchGrpc.SearchImplBase {
         Set<Bytes> found = new LinkedHashSet<>();
         String part = text.toLowerCase(Locale.ROOT);
         collect(source, scope, text, part, found);
+        // The names of other teams must not use up the search before it comes to the caller's own.
+        for (Team team : scope.store()
+                .auth()
+                .teams()
+                .ofUser(Objects.requireNonNullElse(scope.caller().user(), ""))) {
+            collect(source, scope, team.name(), part, found);
+            collect(source, scope, "/" + team.name() + "/", part, found);
+        }
         boolean isComplete = collect(source, scope, "", part, found);
         return FoundNames.newBuilder()
                 .setKind(source.kind())

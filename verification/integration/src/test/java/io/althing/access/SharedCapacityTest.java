@@ -39,6 +39,7 @@ import io.althing.feature.transactions.state.TransactionOperation;
 import io.althing.feature.transactions.state.TransactionReader;
 import io.althing.feature.transactions.state.TransactionRequest;
 import io.althing.feature.transactions.state.TransactionsModule;
+import io.althing.feature.transactions.state.model.BranchSpec;
 import io.althing.feature.transactions.state.model.RetryPolicy;
 import io.althing.feature.transactions.state.model.TransactionKind;
 import io.althing.node.StorageQuota;
@@ -62,10 +63,13 @@ import io.althing.store.engine.MemoryDirectory;
 import io.althing.store.memory.HeapShare;
 import io.althing.store.memory.MemoryPools;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -78,6 +82,7 @@ class SharedCapacityTest {
 
     private final Store store = Store.open(new MemoryDirectory().open(), Features.stateMachines());
     private long index;
+    private long skippedMillis;
 
     @BeforeEach
     void addTeams() {
@@ -85,8 +90,8 @@ class SharedCapacityTest {
     }
 
     private CommandResult apply(Command command) {
-        CommandResult result =
-                store.apply(1, ++index, 1_000 + index, List.of(command)).getFirst();
+        CommandResult result = store.apply(1, ++index, 1_000 + index + skippedMillis, List.of(command))
+                .getFirst();
         store.publish();
         assertThat(result).isNotInstanceOf(CommandResult.Failed.class);
         return result;
@@ -183,6 +188,68 @@ class SharedCapacityTest {
             var spec = new TaskTables.GroupSpec(job, "", "", TaskTables.Strategy.PACK, bundles, name(caller, job));
             return tasks(caller, new TaskOperation.CreateGroup(name(caller, i), spec));
         });
+    }
+
+    @Test
+    void groupsThatFitNowhereDoNotDelayThePlacementsOfAnotherTeam() {
+        startJobs();
+        var offer = new TaskTables.Offer("", "", "", new TreeMap<>(), new TreeMap<>());
+        for (int i = 0; i <= 100; i++) {
+            Caller caller = i == 100 ? BANK : SHOP;
+            String pool = name(caller, jobOf(caller, 0));
+            tasks(caller, new TaskOperation.RegisterNode(session(caller, pool), name(caller, i), offer, pool));
+        }
+        // Only the last group of shop and the group of bank need no processor.
+        for (int i = 0; i <= 50; i++) {
+            Caller caller = i == 50 ? BANK : SHOP;
+            int job = jobOf(caller, 0);
+            var bundles =
+                    Collections.nCopies(64, new TaskTables.Bundle(new TreeMap<>(Map.of("CPU", i < 49 ? 1L : 0L))));
+            var spec = new TaskTables.GroupSpec(job, "", "", TaskTables.Strategy.PACK, bundles, name(caller, job));
+            tasks(caller, new TaskOperation.CreateGroup(name(caller, i), spec));
+        }
+        long stepsOfWholeSearch = 49 * 2 * 100 * 64;
+        for (String placed : List.of(name(BANK, 50), name(SHOP, 49))) {
+            var result =
+                    (CommandResult.ModuleResult) apply(TaskModule.MACHINE.command(ROOT, new TaskOperation.Place()));
+
+            assertThat(((TaskModule.Placed) result.response()).steps()).isLessThan(stepsOfWholeSearch / 2);
+            assertThat(TaskTables.GROUPS
+                            .get(store.keys(TaskModule.NUMBER), placed)
+                            .nodes())
+                    .doesNotContain("");
+            skippedMillis += 2_000;
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    void onlyTheTeamWithManyRowLocksLosesDetails() {
+        for (int i = 0; i < 210; i++) {
+            Caller caller = i == 0 ? BANK : SHOP;
+            String id = name(caller, i);
+            var locks =
+                    IntStream.range(0, 1_000).mapToObj(row -> id + ":" + row).toList();
+            var begin = new TransactionOperation.Begin(
+                    id, TransactionKind.AT, id, 60_000, new RetryPolicy(1, 20, 3, 0), null, List.of(), false);
+            var add = new TransactionOperation.AddBranch(
+                    id, new BranchSpec("a", List.of(), null, null, Bytes.EMPTY, locks));
+            send(
+                    caller,
+                    TransactionsModule.MACHINE,
+                    TransactionRequest.of(List.of(begin, add, new TransactionOperation.Decide(id, true, ""))));
+        }
+        Supplier<TransactionReader> reader = () -> new TransactionReader(store.keys(TransactionsModule.NUMBER));
+        assertThat(reader.get().runDueMillis(3_600_000)).isZero();
+        for (int i = 0; i < 20; i++) {
+            send(
+                    ROOT,
+                    TransactionsModule.MACHINE,
+                    TransactionRequest.of(List.of(new TransactionOperation.RunDue(3_600_000))));
+        }
+
+        assertThat(reader.get().runDueMillis(3_600_000)).isPositive();
+        assertThat(reader.get().branches(name(BANK, 0))).hasSize(1);
     }
 
     @Test

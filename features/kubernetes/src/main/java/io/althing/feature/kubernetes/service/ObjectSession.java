@@ -59,7 +59,8 @@ final class ObjectSession implements ObjectApi {
 
     @Override
     public CompletableFuture<List<Resource>> latestResources() {
-        return ClusterFailures.translated(link, link.catchUp().thenApplyAsync(_ -> resources(), link));
+        return ClusterFailures.translated(
+                link, link.begin(() -> link.catchUp().thenApplyAsync(_ -> resources(), link)));
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.althing.feature.tasks.state.TaskTables.Node;
 import io.althing.feature.tasks.state.TaskTables.Phase;
 import io.althing.platform.state.Row;
 import io.althing.store.module.Workspace;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -32,6 +33,12 @@ final class PlacementPass {
     /// The maximum number of changes in one pass. The next pass makes the remaining changes.
     private static final int CHANGES_MAX = 200;
 
+    /// The steps for which one pass searches nodes for the groups of one team. Its further groups are
+    /// tried once in each period, so that groups which fit nowhere do not slow down every pass.
+    private static final long TEAM_STEPS_MAX = 30_000;
+
+    private static final long PERIOD_MILLIS = 2_000;
+
     private final Workspace keys;
     private final SortedMap<String, Node> nodes;
     private final SortedMap<Long, Job> jobs;
@@ -39,6 +46,8 @@ final class PlacementPass {
     private final List<Row<String, Actor>> actorRows;
     private final SortedMap<String, Group> groups = new TreeMap<>();
     private final SortedMap<String, Actor> actors = new TreeMap<>();
+    private final SortedMap<String, Long> stepsByTeam = new TreeMap<>();
+    private final List<String> deferredGroups = new ArrayList<>();
     private int changes;
 
     PlacementPass(Workspace keys) {
@@ -57,21 +66,52 @@ final class PlacementPass {
                 .toList();
     }
 
-    void run() {
+    /// Returns the steps by which the next pass must be delayed.
+    long run() {
+        long periodicSteps = 0;
         each(groupRows, this::review);
         each(actorRows, this::reviewActor);
         if (!isSpent()) {
             removeUnused();
             var free = new FreeResources(keys, nodes, groups, actors);
-            each(groupRows, row -> placeGroup(row.key(), free));
+            each(groupRows, row -> placeOrDefer(row, free));
             each(actorRows, row -> placeActor(row.key(), free));
-        }
-        if (!isSpent()) {
-            DUE.all().through(keys.timeMillis()).delete(keys, Integer.MAX_VALUE);
+            if (!isSpent()) {
+                periodicSteps = finish(free);
+            }
         }
         if (changes > 0) {
             CHANGED.add(keys, TaskTables.ONLY);
         }
+        return keys.budget().usedSteps() - periodicSteps;
+    }
+
+    private void placeOrDefer(Row<String, Group> row, FreeResources free) {
+        String team =
+                keys.hasShares() ? keys.auth().ownerOfName(row.value().spec().pool()) : "";
+        long before = keys.budget().usedSteps();
+        if (team.isEmpty() || stepsByTeam.getOrDefault(team, 0L) < TEAM_STEPS_MAX) {
+            placeGroup(row.key(), free);
+            stepsByTeam.merge(team, keys.budget().usedSteps() - before, Long::sum);
+        } else {
+            deferredGroups.add(row.key());
+        }
+    }
+
+    /// Removes the due timers, and tries the deferred groups if a period has ended. Returns the
+    /// steps for these groups, which the period already limits.
+    private long finish(FreeResources free) {
+        var due = DUE.all().through(keys.timeMillis());
+        boolean isTheirTurn = !deferredGroups.isEmpty()
+                && due.scan(keys)
+                        .anyMatch(row -> row.key().dueMillis() > 0 && row.key().dueMillis() % PERIOD_MILLIS == 0);
+        due.delete(keys, Integer.MAX_VALUE);
+        long before = keys.budget().usedSteps();
+        each(isTheirTurn ? deferredGroups : List.of(), id -> placeGroup(id, free));
+        if (!deferredGroups.isEmpty() && (!isTheirTurn || changes > 0)) {
+            DUE.add(keys, new Due((keys.timeMillis() / PERIOD_MILLIS + 1) * PERIOD_MILLIS));
+        }
+        return keys.budget().usedSteps() - before;
     }
 
     /// Returns whether this pass must stop. It never stops before its first change, so every pass

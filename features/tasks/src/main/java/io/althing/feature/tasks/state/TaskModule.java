@@ -93,8 +93,7 @@ public final class TaskModule extends TypedStateMachine<TaskOperation> {
             case TaskOperation.RemoveGroup(var id, var pool) -> removeGroup(id, pool, keys);
             case TaskOperation.CheckIncarnation check -> checkIncarnation(check, keys);
             case TaskOperation.Place _ -> {
-                new PlacementPass(keys).run();
-                return new Placed(keys.budget().usedSteps());
+                return new Placed(new PlacementPass(keys).run());
             }
         }
         return new Accepted();

@@ -13,13 +13,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 
 /// Runs health checks periodically, and reports changes of their results. Thread-safe.
 public final class CheckSchedule implements AutoCloseable {
     private static final Duration INTERVAL_MIN = Duration.ofSeconds(1);
 
     /// The first runs of new checks are spread over a period of this length per check. For example,
-    /// a single check starts at once, and 10,000 checks start within 10 s.
+    /// a single check starts at once, and 10,000 checks start within 10 s. The checks of other teams
+    /// do not count.
     private static final long SPREAD_NANOS = 1_000_000;
 
     /// The minimum interval between reports in which only the output has changed. Output often
@@ -52,20 +54,30 @@ public final class CheckSchedule implements AutoCloseable {
     /// Replaces the set of checks that are run. A check whose definition has not changed keeps its
     /// schedule and its counts of successes and failures.
     public synchronized void setChecks(Collection<Check> checks) {
+        // Reading the owners can fail, so it comes before any change.
+        Map<String, List<Check>> byOwner = checks.stream().collect(Collectors.groupingBy(this::ownerOf));
         Map<CheckId, Repetition> before = new HashMap<>(repetitions);
         repetitions.clear();
-        for (Check check : checks) {
-            Repetition known = before.get(check.id());
-            if (known != null && !known.isEnded && known.definition.equals(check.definition())) {
-                before.remove(check.id());
-                repetitions.put(check.id(), known);
-            } else {
-                var repetition = new Repetition(check);
-                repetitions.put(check.id(), repetition);
-                repetition.begin(checks.size() * SPREAD_NANOS);
+        for (var own : byOwner.entrySet()) {
+            for (Check check : own.getValue()) {
+                Repetition known = before.get(check.id());
+                if (known != null && !known.isEnded && known.definition.equals(check.definition())) {
+                    before.remove(check.id());
+                    repetitions.put(check.id(), known);
+                } else {
+                    var repetition = new Repetition(check, own.getKey());
+                    repetitions.put(check.id(), repetition);
+                    repetition.begin(own.getValue().size() * SPREAD_NANOS);
+                }
             }
         }
         before.values().forEach(each -> each.isEnded = true);
+    }
+
+    private synchronized String ownerOf(Check check) {
+        return repetitions.get(check.id()) instanceof Repetition known
+                ? known.firstOwner
+                : registry.ownerOf(check.id());
     }
 
     @Override
@@ -77,6 +89,7 @@ public final class CheckSchedule implements AutoCloseable {
     /// concurrently.
     private final class Repetition {
         private final CheckId id;
+        private final String firstOwner;
         private final CheckDefinition definition;
         private final long intervalNanos;
         private final HealthCounts counts = new HealthCounts();
@@ -84,7 +97,8 @@ public final class CheckSchedule implements AutoCloseable {
         private long outputNanos = timers.nanoTime();
         private volatile boolean isEnded;
 
-        private Repetition(Check check) {
+        private Repetition(Check check, String owner) {
+            this.firstOwner = owner;
             this.id = check.id();
             this.definition = check.definition();
             this.intervalNanos = Math.max(

@@ -60,6 +60,11 @@ class CheckScheduleTest {
         }
 
         @Override
+        public String ownerOf(CheckId id) {
+            return id.name().startsWith("shop-") ? "shop" : "";
+        }
+
+        @Override
         public CheckResult alias(Check check) {
             return new CheckResult(health, output);
         }
@@ -104,6 +109,18 @@ class CheckScheduleTest {
         assertThat(timers.delays).hasSize(10_001).allMatch(delay -> delay.toSeconds() < 8);
         assertThat(timers.delays.stream().filter(delay -> delay.toSeconds() == 3))
                 .hasSizeBetween(1000, 1500);
+    }
+
+    @Test
+    void theChecksOfAnotherTeamDoNotDelayAFirstRun() {
+        for (int i = 0; i < 10_000; i++) {
+            add("shop-" + i);
+        }
+        schedule.setChecks(registry.checks.values());
+        add("a");
+        schedule.setChecks(registry.checks.values());
+
+        assertThat(timers.delays.getLast()).isLessThan(Duration.ofMillis(1));
     }
 
     @Test
