@@ -7,10 +7,9 @@ import io.althing.store.data.Limit;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /// Every limit of the cluster has fair shares, or says why it has none.
@@ -59,30 +58,22 @@ class SharedLimitsTest {
     }
 
     @Test
-    void aTestFillsEachLimitThatHasShares() throws IOException {
-        List<Path> tests = SourceStyleTest.files("Test.java");
-        List<String[]> lines = Files.readAllLines(
-                        SourceStyleTest.ROOT.resolve("verification/integration/src/test/resources/team-limits.txt"))
-                .stream()
-                .filter(line -> line.matches("\\w.*"))
-                .map(line -> line.split(" ", 3))
-                .toList();
-        Function<Field, String> nameOf = field -> field.getDeclaringClass().getName() + "." + field.getName();
+    void theSearchForInterferenceFillsEachLimitOrSaysWhyNot() throws IOException {
+        List<String> lines = Files.readAllLines(
+                SourceStyleTest.ROOT.resolve("verification/integration/src/test/resources/team-limits.txt"));
 
-        assertThat(lines.stream().map(line -> "io.althing." + line[0]))
+        assertThat(LIMITS.stream()
+                        .filter(field -> limit(field).per() == Limit.Per.CLUSTER)
+                        .filter(field -> {
+                            String name = field.getDeclaringClass().getName().replace("io.althing.", "") + "."
+                                    + field.getName();
+                            String steps = "fill|refused|full|shows|rows|queue"
+                                    + (limit(field).shared() ? "" : "|stopped|unfilled");
+                            return lines.stream()
+                                    .noneMatch(Pattern.compile(Pattern.quote(name) + " (" + steps + ") .+")
+                                            .asMatchPredicate());
+                        }))
                 .as("Say in team-limits.txt how a team fills the limit")
-                .containsAll(LIMITS.stream()
-                        .filter(field -> limit(field).shared())
-                        .map(nameOf)
-                        .toList())
-                .isSubsetOf(LIMITS.stream().map(nameOf).toList());
-        for (String[] line : lines) {
-            if (line[1].equals("test")) {
-                String[] test = line[2].split("#", 2);
-                assertThat(tests.stream().filter(file -> file.endsWith(test[0] + ".java")))
-                        .as(line[2])
-                        .anySatisfy(file -> assertThat(file).content().contains("void " + test[1] + "("));
-            }
-        }
+                .isEmpty();
     }
 }

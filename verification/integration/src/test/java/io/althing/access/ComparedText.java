@@ -2,7 +2,13 @@ package io.althing.access;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
 import java.util.Base64;
+import java.util.Comparator;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
@@ -39,7 +45,7 @@ final class ComparedText {
     /// Which refusals the audit log records depends on time. Only the teams of their users count.
     private static final Pattern AUDITED_TEAM = Pattern.compile("\"user\":\"(bank|shop)");
 
-    private static final Pattern CHANGED_NAME = Pattern.compile("\"name\":\"([^\"]*)");
+    private static final Pattern OUTCOME_COUNT = Pattern.compile("(committed|rolledBack)\":(\\d+)");
 
     /// The first group of each pattern is kept, and the rest is removed.
     private static final List<Pattern> VARYING = Stream.of(
@@ -52,7 +58,7 @@ final class ComparedText {
                     // A team's usage has rates, and the sizes of stored revisions and times.
                     "(),\"(storedBytes|used)\":\"\\d+\"",
                     // Totals.
-                    "(),\"(scheduledMessages|preparedMessages|connectionId)\":[^,}]+",
+                    "(),\"(scheduledMessages|preparedMessages|connectionId|isPartial)\":[^,}]+",
                     // Revisions and durations, and the values that are derived from them.
                     "(),\"(ageMillis\":\"\\d+|(\\d+[ms])+)\"",
                     "(\"tokens\"|\"expired\"):\\[[^\\]]*",
@@ -87,14 +93,16 @@ final class ComparedText {
                     .collect(Collectors.joining());
         }
         if (request.startsWith("Changes/List") && reply.isOk()) {
-            // The order of changes in different features depends on time, and so do the changes of health.
-            return CHANGED_NAME
+            text = groupedByKind(text);
+        }
+        if (request.startsWith("Transactions/CountOutcomes") && reply.isOk()) {
+            // The interval in which a transaction ends depends on time.
+            return OUTCOME_COUNT
                     .matcher(text)
                     .results()
-                    .map(name -> namesIn(new String(Base64.getDecoder().decode(name.group(1)), ISO_8859_1)))
-                    .distinct()
-                    .sorted()
-                    .collect(Collectors.joining(","));
+                    .collect(Collectors.groupingBy(
+                            each -> each.group(1), Collectors.summingInt(each -> Integer.parseInt(each.group(2)))))
+                    .toString();
         }
         if (request.matches("GET /nacos/\\S+/listener\\?.*") && reply.isOk()) {
             // Members report their listeners some seconds later. None may be in the other team's namespace.
@@ -114,6 +122,26 @@ final class ComparedText {
             return Stream.of(text.split("[,\\[\\]\n]")).sorted().collect(Collectors.joining(","));
         }
         return NUMBERS.matcher(request).matches() ? text.replaceAll("\\d+", "") : text;
+    }
+
+    /// Changes of different kinds are merged by their milliseconds, so only the order within each
+    /// kind is fixed.
+    private static String groupedByKind(String text) {
+        JsonObject list = JsonParser.parseString(text).getAsJsonObject();
+        if (list.get("changes") instanceof JsonArray changes) {
+            changes.asList()
+                    .sort(Comparator.comparing(
+                            each -> each.getAsJsonObject().get("kind").getAsString()));
+            for (JsonElement change : changes) {
+                change.getAsJsonObject()
+                        .asMap()
+                        .computeIfPresent(
+                                "name",
+                                (_, name) -> new JsonPrimitive(
+                                        new String(Base64.getDecoder().decode(name.getAsString()), ISO_8859_1)));
+            }
+        }
+        return list.toString();
     }
 
     private static String namesIn(String text) {

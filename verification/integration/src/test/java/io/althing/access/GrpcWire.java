@@ -31,9 +31,12 @@ import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -46,10 +49,16 @@ final class GrpcWire implements Wire, AutoCloseable {
     private static final List<String> SILENT = List.of("Transactions/Participate");
 
     private static final List<JsonRoute> ETCD = EtcdRoutes.all();
+    private static final Pattern REFUSAL =
+            Pattern.compile("\"canceled\":true|\"status\":\\{\"code\":\"(?!OK)|\"error\":|\"errorCode\":");
+    private static final Pattern OPEN_STREAM =
+            Pattern.compile(".*/(LeaseKeepAlive|Telemetry|Consume|Subscribe|Participate)|althing.*/Watch");
+    private static final Pattern MESSAGES = Pattern.compile("\\S*/(Receive|Pull)Message ");
 
     private final SecuredCluster cluster;
     private final ManagedChannel channel;
     private final List<DeclaredRoute> routes;
+    private final Map<String, String> names = new ConcurrentHashMap<>();
 
     /// A call that may go on.
     record Call(ClientCall<?, ?> grpc, BlockingQueue<Reply> replies) implements AutoCloseable {
@@ -95,7 +104,7 @@ final class GrpcWire implements Wire, AutoCloseable {
             }
             Reply first = call.next();
             // RocketMQ sends the status before the messages.
-            boolean hasMore = first.isOk() && request.matches(".*/(Receive|Pull)Message .*");
+            boolean hasMore = first.isOk() && MESSAGES.matcher(request).lookingAt();
             return hasMore
                     ? new Reply(
                             true,
@@ -105,7 +114,8 @@ final class GrpcWire implements Wire, AutoCloseable {
     }
 
     Call open(String request, Client client) throws Exception {
-        String name = route(request, routes).name();
+        String name = names.computeIfAbsent(
+                request.split(" ", 2)[0], _ -> route(request, routes).name());
         List<Descriptor> types = types(name);
         var message = DynamicMessage.newBuilder(types.getFirst());
         JsonFormat.parser().merge(request.split(" ", 2)[1], message);
@@ -131,7 +141,7 @@ final class GrpcWire implements Wire, AutoCloseable {
                 credentials(name, client));
         call.request(100);
         call.sendMessage(message.build());
-        if (!name.matches(".*/(LeaseKeepAlive|Telemetry|Consume|Subscribe|Participate)|althing.*/Watch")) {
+        if (!OPEN_STREAM.matcher(name).matches()) {
             call.halfClose();
         }
         return new Call(call, replies);
@@ -145,8 +155,7 @@ final class GrpcWire implements Wire, AutoCloseable {
     private static Reply reply(Message response) {
         try {
             String json = JsonFormat.printer().omittingInsignificantWhitespace().print(response);
-            boolean isRefused =
-                    json.matches(".*(\"canceled\":true|\"status\":\\{\"code\":\"(?!OK)|\"error\":|\"errorCode\":).*");
+            boolean isRefused = REFUSAL.matcher(json).find();
             return new Reply(!isRefused, json + response.getUnknownFields());
         } catch (InvalidProtocolBufferException e) {
             throw new AssertionError(e);

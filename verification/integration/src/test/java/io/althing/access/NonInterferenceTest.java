@@ -3,7 +3,6 @@ package io.althing.access;
 import static io.althing.access.TeamRun.Activity.BANK;
 import static io.althing.access.TeamRun.Activity.BANK_MIXES;
 import static io.althing.access.TeamRun.Activity.EXCEED;
-import static io.althing.access.TeamRun.Activity.FILL;
 import static io.althing.access.TeamRun.Activity.FLOOD;
 import static io.althing.access.TeamRun.Activity.SHOP;
 import static io.althing.access.TeamRun.Activity.SWAPPED;
@@ -32,6 +31,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// Searches for a way in which one team can affect or observe another. The teams `bank` and `shop`
 /// run the same script, each alone and then both on one cluster. Three properties must hold:
@@ -89,12 +90,19 @@ class NonInterferenceTest {
 
     @Test
     @Tag("thorough")
-    void aTeamThatFillsEachLimitChangesNoResponseToAnother() throws IOException {
+    void aTeamThatExceedsItsOwnLimitsChangesNoResponseToAnother() throws IOException {
         var alone = start(allRoutes(), BANK);
-        var ofCluster = start(allRoutes(), BANK, FILL);
-        var ofTeam = start(allRoutes(), BANK, EXCEED);
-        compare("bank", alone.join(), ofCluster.join());
-        compare("bank", alone.join(), ofTeam.join());
+        var exceeded = start(allRoutes(), BANK, EXCEED);
+        compare("bank", alone.join(), exceeded.join());
+    }
+
+    @ParameterizedTest
+    @MethodSource("io.althing.access.LimitRound#selected")
+    @Tag("thorough")
+    void aTeamThatFillsEachLimitChangesNoResponseToAnother(LimitRound round) throws IOException {
+        TeamRun alone = TeamRun.of(allRoutes(), folder, round, false);
+        alone.faults.forEach(fault -> faults.add("without shop: " + fault));
+        compare("bank", alone, TeamRun.of(allRoutes(), folder, round, true));
     }
 
     /// A commit in a further cluster gets a timestamp above all that this cluster has accepted. New

@@ -2,8 +2,11 @@ package io.althing.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
 import io.althing.cli.CliRunner;
 import io.althing.feature.messaging.state.model.Position;
 import io.althing.protocol.rocketmq.remoting.PhysicalOffset;
@@ -46,8 +49,6 @@ final class TeamRun {
         /// `shop` repeats each request that creates something, and `bank` follows while `shop`
         /// is at its limit.
         FLOOD,
-        /// `shop` has no limits of its own, and fills the shared ones of `team-limits.txt`.
-        FILL,
         /// `shop` exceeds each limit of its team again and again.
         EXCEED,
         /// The team `bank` does not exist.
@@ -69,36 +70,51 @@ final class TeamRun {
     private final CliRunner ctl;
     private final Path folder;
     private String protocol = "";
-    private final LimitFiller filler;
+    private final OwnLimits ownLimits;
 
-    private TeamRun(Set<Activity> activities, SecuredCluster cluster, Wires wires, Path folder) throws IOException {
+    private TeamRun(Set<Activity> activities, SecuredCluster cluster, Wires wires, Path folder) {
         this.activities = activities;
         this.cluster = cluster;
         this.wires = wires;
         this.folder = folder;
-        this.filler = new LimitFiller(cluster, wires, faults);
+        this.ownLimits = new OwnLimits(cluster, wires);
         this.ctl = CliRunner.of(cluster.members)
                 .with("ALTHING_PASSWORD", Client.PASSWORD)
                 .as("root");
     }
 
     static TeamRun of(List<TeamRequest> script, Path folder, Set<Activity> activities) throws IOException {
-        var flags = new ArrayList<>(List.of("--auth-token-ttl=3600", "--unsafe-no-fsync=true"));
-        flags.addAll(activities.contains(Activity.FILL) ? LimitFiller.FLAGS : List.of());
-        try (var cluster = new SecuredCluster(flags.toArray(String[]::new));
+        try (var cluster = startCluster(List.of());
                 var wires = new Wires(cluster)) {
             var run = new TeamRun(activities, cluster, wires, folder);
-            try (LimitFiller filler = run.filler) {
+            try (var _ = run.ownLimits) {
                 run.prepare(script);
                 for (int i = 0; i < script.size(); i++) {
                     run.step(i, script.get(i));
                 }
-                if (activities.contains(Activity.FILL)) {
-                    filler.reportUnused();
-                }
             }
             return run;
         }
+    }
+
+    /// Runs a round of `team-limits.txt`, whose steps say when `bank` runs the script.
+    static TeamRun of(List<TeamRequest> script, Path folder, LimitRound round, boolean hasShop) throws IOException {
+        try (var recursor = Congestion.startRecursor();
+                var cluster = startCluster(round.flags(recursor.getLocalPort()));
+                var wires = new Wires(cluster)) {
+            var run = new TeamRun(Set.of(Activity.BANK), cluster, wires, folder);
+            run.prepare(script);
+            try (var filler = new LimitFiller(run, script, cluster, hasShop)) {
+                round.steps().forEach(filler::run);
+            }
+            return run;
+        }
+    }
+
+    private static SecuredCluster startCluster(List<String> moreFlags) throws IOException {
+        var flags = new ArrayList<>(List.of("--auth-token-ttl=3600", "--unsafe-no-fsync=true"));
+        flags.addAll(moreFlags);
+        return new SecuredCluster(flags.toArray(String[]::new));
     }
 
     private void prepare(List<TeamRequest> script) {
@@ -127,9 +143,6 @@ final class TeamRun {
         if (activities.contains(Activity.WITHOUT_BANK)) {
             cluster.change(new AuthChange.DeleteTeam("bank"));
         }
-        if (activities.contains(Activity.FILL)) {
-            limit("shop", "'stored-bytes':0");
-        }
         // The member registers its node for the first client of Consul.
         send("consul", "GET /v1/agent/self", Client.VICTIM);
         long member = cluster.members.member(0).status().memberId();
@@ -141,7 +154,7 @@ final class TeamRun {
         variables.put("deadline", Long.toString(System.currentTimeMillis() + 170_000));
     }
 
-    private void step(int number, TeamRequest line) throws IOException {
+    void step(int number, TeamRequest line) throws IOException {
         if (line.protocol().equals("restore")) {
             restoreShop(number, line);
             return;
@@ -165,11 +178,9 @@ final class TeamRun {
         }
         boolean isLimited = activities.contains(Activity.FLOOD) && flood(number, line);
         if (activities.contains(Activity.EXCEED) && number % EXCEED_INTERVAL == 0) {
-            filler.exceedOwnLimits();
+            ownLimits.exceed();
         }
-        if (activities.contains(Activity.FILL)) {
-            filler.fillAround(line, () -> sendOwn(number + "", line, Client.BANK, "bank"));
-        } else if (activities.contains(Activity.BANK)) {
+        if (activities.contains(Activity.BANK)) {
             sendOwn(number + "", line, Client.BANK, "bank");
         }
         if (activities.contains(Activity.BANK_MIXES)) {
@@ -306,18 +317,44 @@ final class TeamRun {
     }
 
     private Wire.Reply send(String protocol, String template, Client client) {
-        String request = Wires.expand(template, variables);
+        return send(wires, protocol, Wires.expand(template, variables), client);
+    }
+
+    Wire.Reply send(Wires wires, String protocol, String request, Client client) {
         Wire wire = wires.of(protocol, request);
         if (!wire.hasLogin()) {
             cluster.admit(protocol, client.role());
         }
         try {
-            return wire.send(request, client);
+            return request.startsWith("Changes/List ") || request.startsWith("Transactions/CountOutcomes ")
+                    ? readAllPages(wire, request, client)
+                    : wire.send(request, client);
         } catch (Exception e) {
             // A mix can be malformed, or make the member close the connection.
             return new Wire.Reply(false, e.getClass().getName());
         } finally {
             cluster.admit(protocol, "");
         }
+    }
+
+    /// Joins the pages of a list by time, which end after a total number of entries of all teams.
+    private static Wire.Reply readAllPages(Wire wire, String request, Client client) throws Exception {
+        String period = request.startsWith("Changes/") ? "period_millis:86400000," : "";
+        var all = new JsonObject();
+        for (JsonElement token = new JsonPrimitive(""); token != null; ) {
+            Wire.Reply reply = wire.send(
+                    request.replace("{", "{" + period + "page:" + token + ",").replace(",}", "}"), client);
+            if (!reply.isOk()) {
+                return reply;
+            }
+            JsonObject page = JsonParser.parseString(reply.text()).getAsJsonObject();
+            token = page.remove("nextPage");
+            page.asMap()
+                    .forEach((field, items) -> all.asMap()
+                            .computeIfAbsent(field, _ -> new JsonArray())
+                            .getAsJsonArray()
+                            .addAll(items.getAsJsonArray()));
+        }
+        return new Wire.Reply(true, all.toString());
     }
 }

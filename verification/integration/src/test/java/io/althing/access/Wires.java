@@ -11,24 +11,30 @@ import java.util.regex.Pattern;
 
 /// The connections to all protocols of a cluster.
 final class Wires implements AutoCloseable {
+    private static final Pattern HTTP = Pattern.compile("(GET|PUT|POST|PATCH|DELETE|LOCK|UNLOCK) /");
+    private static final Pattern VARIABLE = Pattern.compile("\\$(\\w+)");
+    private static final Pattern PLAIN_TEXT = Pattern.compile("<([^>]*)>");
+
     final NacosWire nacos;
     final ZooKeeperWire zooKeeper;
 
     private final SecuredCluster cluster;
     private final GrpcWire grpc;
     private final GrpcWire rocketMq;
+    private final SubscriberWire subscriber;
 
     Wires(SecuredCluster cluster) {
         this.cluster = cluster;
         grpc = new GrpcWire(cluster, cluster.clientPort());
         rocketMq = new GrpcWire(cluster, cluster.grpcPort("rocketmq"));
+        subscriber = new SubscriberWire(cluster.port("redis"));
         nacos = new NacosWire(cluster);
         zooKeeper = new ZooKeeperWire(cluster.port("zookeeper"));
     }
 
     /// Returns the wire that can send a request of a protocol.
     Wire of(String protocol, String request) {
-        if (request.matches("(GET|PUT|POST|PATCH|DELETE|LOCK|UNLOCK) /.*") && !protocol.equals("zookeeper")
+        if (HTTP.matcher(request).lookingAt() && !protocol.equals("zookeeper")
                 || request.startsWith("GET /commands/")) {
             boolean hasOwnPort =
                     Set.of("consul", "apollo", "nacos", "kubernetes").contains(protocol)
@@ -40,6 +46,7 @@ final class Wires implements AutoCloseable {
             case "nacos" -> nacos;
             case "seata" -> new SeataWire(cluster.port("seata"));
             case "redis" -> new RedisWire(cluster.port("redis"));
+            case "subscriber" -> subscriber;
             case "dns" -> new DnsWire(cluster.dnsPort);
             case "zookeeper" ->
                 request.matches("[a-z]{4}") ? new ZooKeeperWire.Words(cluster.port("zookeeper")) : zooKeeper;
@@ -49,10 +56,9 @@ final class Wires implements AutoCloseable {
 
     /// Replaces `$NAME` by the value of a variable, and `<text>` by that text in Base64.
     static String expand(String request, Map<String, String> variables) {
-        String filled = Pattern.compile("\\$(\\w+)")
-                .matcher(request)
-                .replaceAll(name -> Matcher.quoteReplacement(variables.get(name.group(1))));
-        return Pattern.compile("<([^>]*)>")
+        String filled =
+                VARIABLE.matcher(request).replaceAll(name -> Matcher.quoteReplacement(variables.get(name.group(1))));
+        return PLAIN_TEXT
                 .matcher(filled)
                 .replaceAll(text ->
                         '"' + Base64.getEncoder().encodeToString(text.group(1).getBytes(UTF_8)) + '"');
@@ -61,6 +67,7 @@ final class Wires implements AutoCloseable {
     @Override
     public void close() throws IOException {
         zooKeeper.close();
+        subscriber.close();
         nacos.close();
         rocketMq.close();
         grpc.close();
