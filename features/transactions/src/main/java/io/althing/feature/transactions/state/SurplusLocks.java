@@ -35,10 +35,15 @@ record SurplusLocks(boolean dropsOldest, List<Timed> ofLargeTeams) {
         if (byTeam.keySet().stream().allMatch(String::isEmpty)) {
             return new SurplusLocks(true, List.of());
         }
-        var finished = byTeam.values().stream()
-                .filter(own -> FairShares.isLarge(SAMPLES, own.size()))
-                .flatMap(List::stream)
-                .filter(each -> ENDED.contains(keys, each));
-        return new SurplusLocks(false, finished.distinct().toList());
+        var finished = new ArrayList<Timed>();
+        for (List<Timed> own : byTeam.values()) {
+            if (FairShares.isLarge(SAMPLES, own.size())) {
+                own.stream()
+                        .distinct()
+                        .filter(each -> ENDED.contains(keys, each))
+                        .forEach(finished::add);
+            }
+        }
+        return new SurplusLocks(false, finished);
     }
 }
