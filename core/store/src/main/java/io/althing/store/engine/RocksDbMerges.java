@@ -168,7 +168,18 @@ final class RocksDbMerges {
         merge(family);
     }
 
+    /// RocksDB starts to move a file of deletions down as soon as it is flushed, which is just when
+    /// the rows below it are scanned. Each level that it passes can spoil one attempt.
     private void deleteDeadFiles(ColumnFamilyHandle family) throws RocksDBException {
+        for (int attempt = 0; attempt < database.numberLevels(family); attempt++) {
+            if (tryToDeleteDeadFiles(family)) {
+                return;
+            }
+        }
+    }
+
+    /// Returns false if a dead file stays because a merge has changed its range since the scan.
+    private boolean tryToDeleteDeadFiles(ColumnFamilyHandle family) throws RocksDBException {
         List<LiveFileMetaData> before = filesOf(family);
         List<LiveFileMetaData> dead = new ArrayList<>();
         for (LiveFileMetaData file : before) {
@@ -177,7 +188,7 @@ final class RocksDbMerges {
             }
         }
         if (dead.isEmpty()) {
-            return;
+            return true;
         }
         // The deletions that the scans have seen must be durable, or a crash would need the rows again.
         try (var wait = new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true)) {
@@ -186,12 +197,13 @@ final class RocksDbMerges {
         database.pauseBackgroundWork();
         try {
             List<LiveFileMetaData> now = filesOf(family);
+            // A merge since the scan may have moved new rows into the range.
+            boolean hasChanged =
+                    dead.removeIf(file -> !names(overlapping(now, file)).equals(names(overlapping(before, file))));
             for (LiveFileMetaData file : dead) {
-                // A merge since the scan may have moved new rows into the range.
-                if (names(overlapping(now, file)).equals(names(overlapping(before, file)))) {
-                    database.deleteFilesInRanges(family, List.of(file.smallestKey(), file.largestKey()), true);
-                }
+                database.deleteFilesInRanges(family, List.of(file.smallestKey(), file.largestKey()), true);
             }
+            return !hasChanged;
         } finally {
             database.continueBackgroundWork();
         }

@@ -18,6 +18,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.ColumnFamilyDescriptor;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.WriteOptions;
 
 /// Frees the space of deleted rows with much less space than the store's size.
 class RocksDbMergesTest {
@@ -154,6 +159,39 @@ class RocksDbMergesTest {
         assertThat(engine.defragment()).isFalse();
         assertThat(fileBytesPerRowByte()).isLessThan(1.15);
         assertRowsSurviveACrash();
+    }
+
+    /// The deletions are still in memory, so the search for dead files flushes them after its scan.
+    /// RocksDB then moves their small file down at once, but has no space to merge it with the rows.
+    @Test
+    void deadFilesAreDeletedAlthoughAMergeMovesTheirDeletions() throws RocksDBException {
+        var families = new ArrayList<ColumnFamilyHandle>();
+        try (var options = new RocksDbOptions(space);
+                var writes = new WriteOptions().setDisableWAL(true);
+                var database = RocksDB.open(
+                        options.database.setCreateIfMissing(true),
+                        directory.resolve("other").toString(),
+                        List.of(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, options.changes)),
+                        families)) {
+            var merges = new RocksDbMerges(database, families, options, space);
+            byte[] value = new byte[VALUE_BYTES];
+            for (int row = 0; row < ROWS; row++) {
+                random.nextBytes(value);
+                database.put(writes, key(row), value);
+            }
+            assertThat(merges.reclaim(false)).isTrue();
+            space.mergeSpaceBytes = FILE_BYTES / 8;
+            space.reserveBytes = 0;
+            merges.adapt();
+            for (int row = 0; row < ROWS / 2; row++) {
+                database.delete(writes, key(row));
+            }
+
+            merges.reclaim(false);
+
+            assertThat((double) options.files.getTotalSize() / (ROWS / 2) / VALUE_BYTES)
+                    .isLessThan(1.15);
+        }
     }
 
     @Test
