@@ -1,4 +1,5 @@
-# Runs the tests with the tag `thorough`, which take too long for each push. To run a part locally, call its command.
+# Runs what takes too long for each push: the tests with the tag `thorough`, and the longer variants of all tests.
+# To run a part locally, call its command.
 name: Nightly
 
 on:
@@ -12,20 +13,22 @@ permissions:
 jobs:
   thorough:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: ${{ matrix.level == '--thorough' && 60 || 150 }}
     strategy:
       fail-fast: false
       matrix:
+        # The second level runs all tests with twice the random cases, and with the clients that must be downloaded.
+        level: ['--thorough', '-Dalthing.effort=2']
         # Each part names the folders whose tests it runs. TaggedTestsTest fails if a test is in no part.
         folders:
-          - core examples features platform programs
+          - core examples features formats platform programs
           - sdk
           - protocols/kubernetes
           - protocols/terraform protocols/rocketmq
-          - protocols/apollo protocols/consul protocols/etcd protocols/nacos
+          - protocols/apollo protocols/consul protocols/dns protocols/etcd protocols/nacos
           - protocols/redis protocols/seata protocols/zookeeper
           - verification/acceptance
-          - verification/architecture verification/bench verification/chaos
+          - build verification/architecture verification/bench verification/chaos
           - verification/fuzz
           - verification/integration
           - verification/simulation verification/threads
@@ -60,9 +63,9 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      - run: .ci/run --thorough ${{ matrix.folders }}
+      - run: .ci/run ${{ matrix.level }} ${{ matrix.folders }}
       - name: Run the tests of containers, which need root
-        if: contains(matrix.folders, 'kubernetes')
+        if: contains(matrix.folders, 'kubernetes') && matrix.level == '--thorough'
         run: sudo -E env "PATH=$PATH" .ci/run --only ContainerNodeTest
       - name: Run the tests of memory limits, which need root
         if: matrix.folders == 'verification/acceptance'

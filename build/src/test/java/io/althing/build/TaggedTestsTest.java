@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 /// A tag takes a test out of `./althing test`. These checks make sure that another run has it.
 class TaggedTestsTest {
     private static final Path CHECKOUT = Path.of("..").toAbsolutePath().normalize();
+    private static final Path NIGHTLY = CHECKOUT.resolve(".github/workflows/nightly.yml");
 
     /// Returns the source files of a module that use one of these tags.
     private static List<Path> tagged(MavenModule module, String tags) throws IOException {
@@ -40,19 +41,29 @@ class TaggedTestsTest {
     }
 
     @Test
-    void eachThoroughTestIsInExactlyOnePartOfTheNightlyWorkflow() throws IOException {
-        List<String> folders = Files.readAllLines(CHECKOUT.resolve(".github/workflows/nightly.yml")).stream()
+    void theNightlyWorkflowRunsThoroughTestsAndLongerVariants() {
+        assertThat(NIGHTLY)
+                .content()
+                .contains(
+                        "level: ['--thorough', '-Dalthing.effort=2']",
+                        "run: .ci/run ${{ matrix.level }} ${{ matrix.folders }}");
+    }
+
+    /// Any test can have a longer variant through a class that it uses, so this checks all of them.
+    @Test
+    void eachTestIsInExactlyOnePartOfTheNightlyWorkflow() throws IOException {
+        List<String> folders = Files.readAllLines(NIGHTLY).stream()
                 .dropWhile(line -> !line.strip().equals("folders:"))
                 .skip(1)
                 .takeWhile(line -> line.strip().startsWith("- "))
                 .flatMap(line -> Stream.of(line.strip().substring(2).split(" ")))
                 .toList();
-        List<Path> thorough = new ArrayList<>();
+        List<Path> tests = new ArrayList<>();
         for (MavenModule module : MavenModules.of(CHECKOUT).all()) {
-            thorough.addAll(tagged(module, "thorough"));
+            MavenModulesTest.testFiles(CHECKOUT, module).forEach(file -> tests.add(CHECKOUT.relativize(file)));
         }
 
-        assertThat(thorough)
+        assertThat(tests)
                 .isNotEmpty()
                 .allSatisfy(file -> assertThat(folders.stream().filter(file::startsWith))
                         .as("the folders of nightly.yml that contain %s", file)
