@@ -39,6 +39,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -49,6 +50,7 @@ import org.junit.jupiter.api.Test;
 class ArchitectureRulesTest {
     private static JavaClasses imported;
 
+    private static final Map<String, Pattern> PATTERNS = new HashMap<>();
     private static final int TYPES_PER_PACKAGE_MAX = 25;
 
     /// What every feature and protocol may use.
@@ -116,6 +118,11 @@ class ArchitectureRulesTest {
     private static boolean isWritten(Location location) {
         return !(location.contains("/io/althing/api/") || location.contains("/todo/api/"))
                 || location.contains("OrBuilder.class");
+    }
+
+    /// Compiles each pattern once, because the rules apply it to every call in the code.
+    private static boolean matches(String text, String pattern) {
+        return PATTERNS.computeIfAbsent(pattern, Pattern::compile).matcher(text).matches();
     }
 
     private static void check(ArchRule rule) {
@@ -608,8 +615,8 @@ class ArchitectureRulesTest {
 
     private static boolean parsesYamlDirectly(JavaAccess<?> access) {
         String owner = access.getTargetOwner().getName();
-        if (owner.matches(
-                "org\\.snakeyaml\\..*\\.(Load|Parse|Compose)|io\\.althing\\..*\\.(DocumentItems|YamlValues)")) {
+        if (matches(
+                owner, "org\\.snakeyaml\\..*\\.(Load|Parse|Compose)|io\\.althing\\..*\\.(DocumentItems|YamlValues)")) {
             return true;
         }
         boolean takesText = owner.endsWith(".scanner.StreamReader")
@@ -653,12 +660,12 @@ class ArchitectureRulesTest {
 
     private static boolean parsesJsonDirectly(JavaAccess<?> access) {
         String target = access.getTarget().getFullName();
-        boolean isParser = target.matches(".*\\.Json(Dialect|Records)\\.(parse|tokens)\\(.*")
-                || target.matches("com\\.fasterxml\\.jackson\\..*\\.(readTree|readValues?|createParser)\\(.*");
-        if (!isParser || target.matches(".*\\([\\w.]*\\.JsonParser[,)].*")) {
+        boolean isParser = matches(target, ".*\\.Json(Dialect|Records)\\.(parse|tokens)\\(.*")
+                || matches(target, "com\\.fasterxml\\.jackson\\..*\\.(readTree|readValues?|createParser)\\(.*");
+        if (!isParser || matches(target, ".*\\([\\w.]*\\.JsonParser[,)].*")) {
             return false;
         }
-        return !target.matches(".*\\(java\\.io\\.(Reader|InputStream)[,)].*") || !originUses(access, JsonText.class);
+        return !matches(target, ".*\\(java\\.io\\.(Reader|InputStream)[,)].*") || !originUses(access, JsonText.class);
     }
 
     @Test
@@ -723,12 +730,14 @@ class ArchitectureRulesTest {
 
     private static boolean createsThread(JavaAccess<?> access) {
         String target = access.getTarget().getFullName();
-        return target.matches("java\\.util\\.concurrent\\.(Executors\\.new|"
-                        + "\\w*(PoolExecutor|JoinPool)\\.(<init>|commonPool)).*")
-                || target.matches("java\\.lang\\.Thread(\\$[\\w$]+)?\\.(<init>|start|unstarted).*")
-                || target.matches("java\\.util\\.concurrent\\.Completa?\\w+\\.\\w+Async\\(.*")
+        return matches(
+                        target,
+                        "java\\.util\\.concurrent\\.(Executors\\.new|"
+                                + "\\w*(PoolExecutor|JoinPool)\\.(<init>|commonPool)).*")
+                || matches(target, "java\\.lang\\.Thread(\\$[\\w$]+)?\\.(<init>|start|unstarted).*")
+                || matches(target, "java\\.util\\.concurrent\\.Completa?\\w+\\.\\w+Async\\(.*")
                         && !target.endsWith("Executor)")
-                || target.matches("java\\.util\\..*\\.parallel(Stream)?\\(\\)");
+                || matches(target, "java\\.util\\..*\\.parallel(Stream)?\\(\\)");
     }
 
     @Test

@@ -96,8 +96,8 @@ record BannedWords(Map<String, String> replacements, Map<String, List<String>> a
         String words = " " + String.join(" ", split) + " ";
         List<String> findings = new ArrayList<>();
         replacements.forEach((word, replacement) -> {
-            boolean isAllowed = allowed.getOrDefault(word, List.of()).stream().anyMatch(path::startsWith);
-            if (words.contains(" " + word + " ") && !isAllowed) {
+            if (words.contains(" " + word + " ")
+                    && allowed.getOrDefault(word, List.of()).stream().noneMatch(path::startsWith)) {
                 findings.add("'" + word + "': write " + replacement);
             }
         });

@@ -2,6 +2,7 @@ package io.althing.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.architecture.docs.Page;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// The style rules of CONTRIBUTING.md that can be checked in the source text.
@@ -38,15 +38,7 @@ class SourceStyleTest {
     }
 
     static List<Path> files(String suffix) throws IOException {
-        try (Stream<Path> all = Files.walk(ROOT)) {
-            return all.filter(Files::isRegularFile)
-                    .filter(file -> file.toString().endsWith(suffix))
-                    .filter(file -> !ROOT.relativize(file)
-                            .toString()
-                            .matches("(.*/)?(target|node_modules|\\.git|\\.althing)/.*"))
-                    .sorted()
-                    .toList();
-        }
+        return Page.files(suffix).stream().filter(Files::isRegularFile).toList();
     }
 
     private static String at(Path file, int line) {

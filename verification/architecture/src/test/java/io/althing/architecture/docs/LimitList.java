@@ -21,6 +21,9 @@ import java.util.TreeSet;
 
 /// Reads the limits from the constants that have a [Limit], and from the settings for a maximum.
 public final class LimitList {
+    /// Several tests need them, and the search reads every class.
+    private static final List<Field> CONSTANTS = List.copyOf(findConstants());
+
     private LimitList() {}
 
     static GeneratedList read() throws IllegalAccessException {
@@ -35,6 +38,10 @@ public final class LimitList {
 
     /// Returns the constants that have a [Limit].
     public static List<Field> constants() {
+        return CONSTANTS;
+    }
+
+    private static List<Field> findConstants() {
         var constants = new ArrayList<Field>();
         var classes = new ClassFileImporter()
                 .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)

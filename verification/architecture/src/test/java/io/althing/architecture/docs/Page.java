@@ -12,7 +12,7 @@ import java.util.List;
 /// A Markdown file of the checkout.
 ///
 /// @param name its path in the checkout
-record Page(String name, String text) {
+public record Page(String name, String text) {
     static final Path CHECKOUT = Path.of("../..").toAbsolutePath().normalize();
 
     static List<Page> all() throws IOException {
@@ -24,7 +24,7 @@ record Page(String name, String text) {
     }
 
     /// Returns the files of the checkout whose names end with `suffix`, without those of builds.
-    static List<Path> files(String suffix) throws IOException {
+    public static List<Path> files(String suffix) throws IOException {
         List<Path> files = new ArrayList<>();
         Files.walkFileTree(CHECKOUT, new SimpleFileVisitor<>() {
             @Override
