@@ -150,6 +150,8 @@
     <javac.lint>-Xlint:all,-processing,-classfile,-serial,-this-escape,-requires-automatic,-options</javac.lint>
     <!-- Most tests end before the second JIT compiler has paid for itself. -->
     <tests.jit>-XX:TieredStopAtLevel=1</tests.jit>
+    <!-- A test's JVM spends much of its time on loading classes and touching new memory. Only Linux has huge pages. -->
+    <tests.memory>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off -XX:+UnlockExperimentalVMOptions -XX:SymbolTableSize=524288</tests.memory>
     <!-- What every JVM of ours needs, tests included: JNI of RocksDB and Netty's epoll (JEP 472), Unsafe of Netty and protobuf (JEP 498). -->
     <jvm.access>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.access>
   </properties>
@@ -990,7 +992,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>${jvm.access} -Xmx1g -XX:+UseSerialGC -XX:MetaspaceSize=192m -XX:ReservedCodeCacheSize=240m ${tests.jit} ${tests.agent}</argLine>
+            <argLine>${jvm.access} -Xmx1g -XX:+UseSerialGC -XX:MetaspaceSize=192m -XX:ReservedCodeCacheSize=240m ${tests.memory} ${tests.jit} ${tests.agent}</argLine>
             <forkCount>${tests.forks}</forkCount>
             <!-- A report contains the output of failed tests only. -->
             <enableOutErrElements>false</enableOutErrElements>

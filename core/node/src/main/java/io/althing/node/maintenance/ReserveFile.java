@@ -46,9 +46,15 @@ final class ReserveFile {
                 disk.syncDirectory(directory);
             }
             // Zeros would take no space on a file system that compresses.
-            byte[] piece = new byte[(int) Math.min(bytes, PIECE_BYTES)];
-            new SplittableRandom(file.size()).nextBytes(piece);
-            file.write(ByteBuffer.wrap(piece), file.size());
+            int length = (int) Math.min(bytes, PIECE_BYTES);
+            var random = new SplittableRandom(file.size());
+            long[] noise = new long[Math.ceilDiv(length, Long.BYTES)];
+            for (int index = 0; index < noise.length; index++) {
+                noise[index] = random.nextLong();
+            }
+            ByteBuffer piece = ByteBuffer.allocate(noise.length * Long.BYTES);
+            piece.asLongBuffer().put(noise);
+            file.write(piece.limit(length), file.size());
             file.sync();
             return true;
         } catch (IOException _) {

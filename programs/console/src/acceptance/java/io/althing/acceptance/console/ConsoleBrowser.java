@@ -44,7 +44,9 @@ final class ConsoleBrowser implements AutoCloseable {
 
     /// Skips the test without a browser, and names the package to install.
     static ConsoleBrowser open() {
-        Optional<Path> chromium = ForeignPrograms.lookUp("chromium", "chromium-browser", "google-chrome");
+        // The shell has the same engine, but does not build a browser's window for each context.
+        Optional<Path> chromium =
+                ForeignPrograms.lookUp("chromium-headless-shell", "chromium", "chromium-browser", "google-chrome");
         Assumptions.assumeTrue(
                 chromium.isPresent(), "no browser to test the console with: install the package chromium");
         if (shared == null) {

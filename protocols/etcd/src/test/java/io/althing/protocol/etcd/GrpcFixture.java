@@ -5,6 +5,7 @@ import io.althing.platform.ProtocolContext;
 import io.althing.platform.ProtocolOptions;
 import io.althing.platform.SoloMember;
 import io.althing.platform.SoloServer;
+import io.althing.platform.TestOptions;
 import io.althing.platform.grpc.CoalescingBufferAllocator;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.KeyValue;
@@ -44,7 +45,7 @@ public class GrpcFixture implements BeforeEachCallback, AfterEachCallback {
     private ManagedChannel channel;
 
     public GrpcFixture() {
-        this(EtcdOptions.DEFAULT, ProtocolOptions.DEFAULT);
+        this(EtcdOptions.DEFAULT, TestOptions.DEFAULT);
     }
 
     public GrpcFixture(EtcdOptions options, ProtocolOptions protocolOptions) {

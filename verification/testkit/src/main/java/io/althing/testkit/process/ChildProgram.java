@@ -35,10 +35,13 @@ public final class ChildProgram {
     /// failure.
     private static final Duration DEFAULT_LIMIT = Duration.ofSeconds(60);
 
-    /// JVM options that save CPU time in short runs: use only the C1 compiler, and generate no code
-    /// for reflection.
-    static final List<String> SHORT_RUN =
-            List.of("-XX:TieredStopAtLevel=1", "-Djdk.reflect.useNativeAccessorOnly=true");
+    /// JVM options that save CPU time in short runs: use only the C1 compiler, generate no code for
+    /// reflection, and map the cache of classes where its pointers fit.
+    static final List<String> SHORT_RUN = List.of(
+            "-XX:TieredStopAtLevel=1",
+            "-Djdk.reflect.useNativeAccessorOnly=true",
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:ArchiveRelocationMode=0");
 
     private final ProcessBuilder builder;
     private Duration limit = DEFAULT_LIMIT;
