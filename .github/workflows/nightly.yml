@@ -68,7 +68,7 @@ jobs:
         if: contains(matrix.folders, 'kubernetes') && matrix.level == '--thorough'
         run: sudo -E env "PATH=$PATH" .ci/run --only ContainerNodeTest
       - name: Run the tests of memory limits, which need root
-        if: matrix.folders == 'verification/acceptance'
+        if: matrix.folders == 'verification/acceptance' && matrix.level == '--thorough'
         run: sudo -E env "PATH=$PATH" .ci/run --only ContainerMemoryTest
       - name: Keep the test reports of a failed run
         if: failure()
