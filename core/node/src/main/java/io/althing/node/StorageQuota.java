@@ -119,6 +119,16 @@ public record StorageQuota(
         return guaranteedBytes + Math.min(poolBytes, Math.ceilDiv(bytesMax, 2) - guaranteedBytes);
     }
 
+    /// Returns the part of [#bytesMax] that the data and the old versions of the other features
+    /// leave. Without this bound, each guaranteed history could take the whole common pool.
+    public long bytesMaxWithHistories(KeyspaceUsage usage, StoreUsage all) {
+        long takenBytes = all.all().stream()
+                .filter(other -> other.keyspace() != usage.keyspace() && hasDefault(other))
+                .mapToLong(KeyspaceUsage::totalBytes)
+                .sum();
+        return Math.min(bytesMax(usage, all), Math.max(guaranteedBytes(usage, all), sharedBytes - takenBytes));
+    }
+
     /// Returns the part of a keyspace's quota that does not depend on the other keyspaces, or 0 if
     /// it has no quota.
     long guaranteedBytes(KeyspaceUsage usage, StoreUsage all) {

@@ -1,9 +1,9 @@
 package io.althing.node;
 
 import io.althing.node.condition.DiskReserveUse;
-import io.althing.store.StoreUsage;
 import io.althing.store.StoreView;
 import io.althing.store.account.StoredBytesLimit;
+import io.althing.store.auth.User;
 import io.althing.store.auth.UserLimit;
 import io.althing.store.auth.UserLimits;
 import io.althing.store.auth.UserPermissions;
@@ -25,7 +25,9 @@ import io.althing.store.module.WorkClass;
 import io.althing.store.share.FairShares;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Checks writes against the quotas before a member proposes them. Each member checks the writes of
@@ -115,15 +117,15 @@ public record WriteAdmission(
         return isAuditLogFull(command) ? Failure.AUDIT_LOG_FULL : null;
     }
 
-    /// Returns the user whose write must be refused, because it adds versions while the user has too
+    /// Returns the team or user for which a write is refused, because it adds versions to too
     /// many old versions. Returns null if the write may go on. Even an overwrite is refused,
     /// because its old version stays until a compaction.
     public @Nullable String userOverLimit(Command command) {
         Command asked = command instanceof Command.Audited audited ? audited.command() : command;
-        return asked instanceof Command.Authenticated(var user, var _, var _, var plain)
-                        && (isFull(user) && putBytes(plain) > 0 || exceedsHistory(user, plain))
-                ? user
-                : null;
+        if (!(asked instanceof Command.Authenticated(var user, var _, var _, var plain))) {
+            return null;
+        }
+        return isFull(user) && putBytes(plain) > 0 ? user : payerOverHistory(user, plain);
     }
 
     /// Returns the age up to which long histories are kept beyond their size.
@@ -134,32 +136,64 @@ public record WriteAdmission(
         return isGuaranteed ? quota.teamHistory() : Duration.ZERO;
     }
 
-    /// Returns whether a command writes to a long history in which its user has too many versions.
-    /// Only the [guaranteed][#guaranteedHistory] versions can exceed the size of the history, so
-    /// the refusal ends after that time.
-    private boolean exceedsHistory(String user, Command command) {
+    /// Returns the team or user that a command writes for, if it has too many versions in a long
+    /// history. Only the [guaranteed][#guaranteedHistory] versions can exceed the size of the
+    /// history, so the refusal ends after that time.
+    private @Nullable String payerOverHistory(String user, Command command) {
         if (command instanceof Command.Batch(var commands)) {
-            return commands.stream().anyMatch(each -> exceedsHistory(user, each));
+            return commands.stream()
+                    .map(each -> payerOverHistory(user, each))
+                    .filter(Objects::nonNull)
+                    .findFirst()
+                    .orElse(null);
         }
         if (!store.auth().hasTeams()
                 || !(command instanceof Command.ModuleRequest request)
                 || !(store.usage().module(request.module()) instanceof StateMachineModule module)
-                || module.history().isChargedToUsers()) {
-            return false;
-        }
-        StoreUsage usage = store.usage();
-        long limit = store.auth().permissions(user).limits().get(UserLimit.STORED_BYTES);
-        long oldBytes = usage.oldBytesOfAccount(accountOf(user), module.number());
-        if (limit == UserLimits.UNLIMITED
-                || oldBytes <= limit
+                || excessBytes(module, store.usage().of(module.number()).oldBytes()) == 0
                 || guaranteedHistory().isZero()) {
-            return false;
+            return null;
         }
-        long freeBytes = module.history().bytesMaxWithTeams(quota.bytesMax(usage.of(module.number()), usage));
-        // Renewals and releases go on for longer, but they leave old versions too. Releases end last,
-        // so that a team can release the locks that it has taken.
-        long renewalBytes = module.workClass(request) == WorkClass.LIVENESS ? limit / 4 : 0;
-        return oldBytes - freeBytes - limit > (request.takesSpace() ? renewalBytes : limit / 2);
+        long caller = accountOf(user);
+        long account = historyAccount(module, request, caller);
+        ToLongFunction<StateMachineModule> excess =
+                each -> excessBytes(each, store.usage().oldBytesOfAccount(account, each.number()));
+        if (excess.applyAsLong(module) == 0) {
+            return null;
+        }
+        String payer = account == caller
+                ? store.auth().payerOf(user)
+                : store.auth().payers().stream()
+                        .filter(each -> User.account(each) == account)
+                        .findFirst()
+                        .orElse(User.ROOT);
+        long limit = store.auth().limitsOfPayer(payer).get(UserLimit.STORED_BYTES);
+        // Renewals, the reports of nodes and releases go on for longer, but they leave old versions too.
+        // Releases end last, so that a team can release the locks that it has taken.
+        boolean isRenewal = module.workClass(request) == WorkClass.LIVENESS || caller != 0 && caller != account;
+        long reserveBytes = !request.takesSpace() ? limit / 2 : isRenewal ? limit / 4 : 0;
+        long excessBytes = store.usage().modules().stream().mapToLong(excess).sum();
+        return limit != UserLimits.UNLIMITED && excessBytes - limit > reserveBytes ? payer : null;
+    }
+
+    private long historyAccount(StateMachineModule module, Command.ModuleRequest request, long caller) {
+        try {
+            return request.isTeamData()
+                    ? caller
+                    : store.read(module.number(), keys -> module.historyAccount(request, caller, keys));
+        } catch (RuntimeException _) {
+            // A snapshot has replaced the store, or the request has a fault that is reported when it is applied.
+            return caller;
+        }
+    }
+
+    /// Returns by how much old versions exceed the size of a module's history, if that is a long one.
+    private long excessBytes(StateMachineModule module, long oldBytes) {
+        if (module.history().isChargedToUsers()) {
+            return 0;
+        }
+        long quotaBytes = quota.bytesMax(store.usage().of(module.number()), store.usage());
+        return Math.max(0, oldBytes - module.history().bytesMaxWithTeams(quotaBytes));
     }
 
     /// Returns whether a command must be refused, because it needs a record in an audit log that
@@ -279,7 +313,7 @@ public record WriteAdmission(
             return false;
         }
         UserPermissions permissions = store.auth().permissions(user);
-        long oldBytes = store.usage().oldBytesOfAccount(permissions.account());
+        long oldBytes = store.usage().limitedOldBytes(permissions.account());
         return oldBytes > 0
                 && StoredBytesLimit.isExceededWithOldVersions(
                         permissions.limits().get(UserLimit.STORED_BYTES),

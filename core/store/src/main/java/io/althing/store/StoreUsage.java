@@ -59,6 +59,11 @@ public final class StoreUsage {
     /// Returns the size of the old versions that are charged to the user with
     /// this [io.althing.store.auth.User#account].
     public long oldBytesOfAccount(long account) {
+        return oldVersions.bytesOfAccount(account, _ -> true);
+    }
+
+    /// Returns the size of an account's old versions without those in long histories.
+    public long limitedOldBytes(long account) {
         return oldVersions.bytesOfAccount(
                 account,
                 keyspace -> !(modules.find(keyspace) instanceof StateMachineModule module)

@@ -245,12 +245,12 @@ class StoredBytesTest {
         for (ScriptModule module : List.of(FIRST, FIRST, SECOND, SECOND)) {
             assertThat(as("ann", module.request("put a 1"))).isNull();
         }
-        long ofBoth = store.usage().oldBytesOfAccount(User.account("ann"));
+        long ofBoth = store.usage().limitedOldBytes(User.account("ann"));
         store.flush();
         store.close();
         store = Store.open(home.open(), StateMachineModules.of(keeping, SECOND), StoreOptions.TINY);
 
-        assertThat(store.usage().oldBytesOfAccount(User.account("ann")))
+        assertThat(store.usage().limitedOldBytes(User.account("ann")))
                 .isPositive()
                 .isEqualTo(ofBoth / 2);
     }

@@ -132,12 +132,11 @@ public final class HistoryRetention {
             long lastChange = store.watches(module).revision();
             KeyspaceUsage usage = store.usage().of(module);
             samples.forgetUpTo(store.compactedRevision(module));
-            long revision = samples.update(
-                    clock.nanoTime(),
-                    lastChange,
-                    usage,
-                    quota.bytesMax(usage, store.usage()),
-                    admission.guaranteedHistory());
+            Duration guaranteed = admission.guaranteedHistory();
+            long quotaBytes = guaranteed.isZero()
+                    ? quota.bytesMax(usage, store.usage())
+                    : quota.bytesMaxWithHistories(usage, store.usage());
+            long revision = samples.update(clock.nanoTime(), lastChange, usage, quotaBytes, guaranteed);
             if (revision > Math.max(0, store.compactedRevision(module))) {
                 commands.add(new Command.Compact(revision, module));
             }

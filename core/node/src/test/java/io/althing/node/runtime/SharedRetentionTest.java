@@ -9,6 +9,7 @@ import io.althing.node.maintenance.SavedSamples;
 import io.althing.raft.membership.MemberId;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.RangePermission;
+import io.althing.store.auth.User;
 import io.althing.store.auth.UserLimit;
 import io.althing.store.auth.UserLimits;
 import io.althing.store.cluster.AuditAction;
@@ -20,6 +21,7 @@ import io.althing.store.command.CommandResult;
 import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
+import io.althing.store.data.KeyspaceUsage;
 import io.althing.store.module.HistoryPolicy;
 import io.althing.store.module.ScriptModule;
 import io.althing.store.module.StateMachineModule;
@@ -30,6 +32,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -99,11 +102,12 @@ class SharedRetentionTest {
 
     /// Overwrites a key once a second, and returns how many of 40 writes were applied.
     private int overwrites(String user, boolean takesSpace) {
+        return overwrites(SCRIPTS.number(), user, takesSpace);
+    }
+
+    private int overwrites(int module, String user, boolean takesSpace) {
         var request = new Command.ModuleRequest(
-                SCRIPTS.number(),
-                List.of(Bytes.utf8(user)),
-                takesSpace,
-                Bytes.utf8("put " + user + " " + "x".repeat(10_000)));
+                module, List.of(Bytes.utf8(user)), takesSpace, Bytes.utf8("put " + user + " " + "x".repeat(10_000)));
         int applied = 0;
         for (int i = 0; i < 40; i++) {
             applied += isApplied(request.onBehalfOf(Caller.of(user))) ? 1 : 0;
@@ -112,12 +116,10 @@ class SharedRetentionTest {
         return applied;
     }
 
-    @Test
-    void aBusyTeamIsRefusedBeforeAnotherLosesItsRecentHistory() {
+    private void startWithTeams(StorageQuota quota, StateMachineModule... modules) {
         cluster = new VirtualCluster(root, 72, 1, 5, FeatureLevel.NEWEST);
-        var module = new LongHistory();
-        cluster.modules = StateMachineModules.of(module);
-        restart(1, new StorageQuota(800_000));
+        cluster.modules = StateMachineModules.of(modules);
+        restart(1, quota);
         addTeams();
         var member = cluster.member(ONE);
         var time = cluster.virtualEnvironment;
@@ -127,6 +129,41 @@ class SharedRetentionTest {
                 time::nowNanos,
                 time::nowMillis,
                 SavedSamples.in(root));
+    }
+
+    private void startWithFourHistories() {
+        var quota = new StorageQuota(800_000, Map.of(), 600_000, 1_000, Duration.ofHours(1));
+        startWithTeams(quota, new LongHistory(7), new LongHistory(8), new LongHistory(9), new LongHistory(10));
+    }
+
+    @Test
+    void theGuaranteedHistoriesStayWithinTheCommonQuotaOfTheFeatures() {
+        startWithFourHistories();
+        List.of(7, 8, 9, 10).forEach(module -> overwrites(module, "root", true));
+        pass(10);
+        assertThat(cluster.member(ONE).store().usage().all().stream()
+                        .mapToLong(KeyspaceUsage::totalBytes)
+                        .sum())
+                .isBetween(400_000L, 600_000L);
+    }
+
+    @Test
+    void aTeamGetsItsLimitOnceForAllHistories() {
+        startWithFourHistories();
+        assertThat(overwrites(7, "shop", true)).isEqualTo(16);
+        assertThat(overwrites(8, "shop", true))
+                .as("only the size of the history")
+                .isEqualTo(6);
+        assertThat(cluster.member(ONE).store().usage().oldBytesOfAccount(User.account("shop:team")))
+                .as("the metric")
+                .isBetween(200_000L, 210_000L);
+    }
+
+    @Test
+    void aBusyTeamIsRefusedBeforeAnotherLosesItsRecentHistory() {
+        var module = new LongHistory(SCRIPTS.number());
+        startWithTeams(new StorageQuota(800_000), module);
+        var member = cluster.member(ONE);
         Command ofBank = SCRIPTS.request("put bank 1").onBehalfOf(Caller.of("bank"));
         assertThat(isApplied(ofBank)).isTrue();
         long revision = member.store().revision();
@@ -172,7 +209,12 @@ class SharedRetentionTest {
     }
 
     private static final class LongHistory implements StateMachineModule {
+        private final int number;
         WorkClass workClass = WorkClass.ORDINARY;
+
+        LongHistory(int number) {
+            this.number = number;
+        }
 
         @Override
         public WorkClass workClass(Command.ModuleRequest request) {
@@ -181,12 +223,12 @@ class SharedRetentionTest {
 
         @Override
         public int number() {
-            return SCRIPTS.number();
+            return number;
         }
 
         @Override
         public String name() {
-            return SCRIPTS.name();
+            return SCRIPTS.name() + number;
         }
 
         @Override

@@ -31,6 +31,14 @@ public interface StateMachineModule {
         return HistoryPolicy.DEFAULT;
     }
 
+    /// Returns the account for which a request is refused if it has too many versions in a long
+    /// history, or 0 if the request must pass. Called on any thread, before the request is proposed.
+    ///
+    /// @param caller the account of the caller; 0 for root and for controllers
+    default long historyAccount(Command.ModuleRequest request, long caller, KeyspaceView keys) {
+        return caller;
+    }
+
     /// Returns the keys whose changes record their time, user and protocol, or null for none.
     default @Nullable KeyRange authoredKeys() {
         return null;

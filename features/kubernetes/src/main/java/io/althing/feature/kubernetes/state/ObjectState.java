@@ -138,7 +138,7 @@ public final class ObjectState extends TypedStateMachine<ObjectOperation> {
         if (put.condition().term() == 0 && old != null && isSmallLease(put)) {
             // A new holder adds its managed fields. It must be able to take over while the feature is full.
             keys.runOutsideQuota(() -> OBJECTS.put(keys, key, object));
-        } else if (put.condition().term() == 0) {
+        } else if (put.condition().term() == 0 && !(keys.hasShares() && isPodStatus(put) && keys.team() == null)) {
             OBJECTS.put(keys, key, object);
         } else {
             StoredKey payer = old == null && put.owner() != null ? put.owner() : key;
@@ -185,6 +185,12 @@ public final class ObjectState extends TypedStateMachine<ObjectOperation> {
         }
     }
 
+    /// Returns whether the agent of a node updates a pod. With teams, the pod keeps its account.
+    private static boolean isPodStatus(Put put) {
+        boolean isPod = put.key().group().isEmpty() && put.key().plural().equals("pods");
+        return isPod && put.condition().revision() != 0 && put.user().startsWith("node-");
+    }
+
     private static boolean isSmallLease(Put put) {
         return put.key().group().equals(LEASE_GROUP) && put.content().json().length() <= SMALL_LEASE_BYTES_MAX;
     }
@@ -213,8 +219,8 @@ public final class ObjectState extends TypedStateMachine<ObjectOperation> {
     /// history. It removes up to two for each new record, so that the table shrinks after a peak.
     private static void forgetOldDeletions(Workspace keys) {
         if (keys.hasShares() && DELETIONS.all().count(keys) > DELETIONS_MAX) {
-            // Choose only among the oldest, because all lists from before a forgotten deletion expire.
-            var candidates = DELETION_ORDER.all().keys(keys, DELETIONS_MAX / 4);
+            // Spare the newest, because all lists from before a forgotten deletion expire.
+            var candidates = DELETION_ORDER.all().keys(keys, DELETIONS_MAX / 4 * 3);
             FairShares.surplus(
                             candidates,
                             DELETIONS_MAX / 100,
@@ -255,6 +261,22 @@ public final class ObjectState extends TypedStateMachine<ObjectOperation> {
     @Override
     public HistoryPolicy history() {
         return new HistoryPolicy(HISTORY_RETENTION, HISTORY_BYTES_MAX);
+    }
+
+    /// Deletions always pass, and so do the updates of controllers: they follow from writes that
+    /// can be refused, and one pass may update the pods of several teams.
+    @Override
+    public long historyAccount(Command.ModuleRequest request, long caller, KeyspaceView keys) {
+        if (!(operationOf(request) instanceof Put put)) {
+            return 0;
+        } else if (put.content().links().isDeleting()) {
+            return OBJECTS.get(keys, put.key()) instanceof StoredObject old
+                            && !old.content().links().isDeleting()
+                    ? 0
+                    : caller;
+        }
+        StoredKey payer = isPodStatus(put) ? put.key() : put.owner();
+        return payer == null ? caller : keys.accountOf(OBJECTS.bytesOf(payer));
     }
 
     @Override

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.althing.feature.kubernetes.state.ObjectOperation.Condition;
 import io.althing.feature.kubernetes.state.ObjectOutcome.Refused;
+import io.althing.node.StorageQuota;
+import io.althing.node.WriteAdmission;
 import io.althing.platform.CompetingTeams;
 import io.althing.platform.state.RefusalException;
 import io.althing.store.Store;
@@ -12,14 +14,18 @@ import io.althing.store.auth.Caller;
 import io.althing.store.auth.UserLimit;
 import io.althing.store.auth.UserLimits;
 import io.althing.store.command.AuthChange;
+import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Bytes;
 import io.althing.store.engine.MemoryDirectory;
+import io.althing.store.memory.HeapShare;
+import io.althing.store.memory.MemoryPools;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.StateMachineModules;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -171,7 +177,7 @@ class ObjectStateTest {
             apply(new ObjectOperation.Remove(key, after(put(key, ABSENT, 0)), ""));
         }
         for (int i = 0; i < ObjectState.DELETIONS_MAX; i++) {
-            var key = new StoredKey("", "secrets", "shop", "n" + i);
+            var key = new StoredKey("", "secrets", i < 7_000 ? "bank" : "shop", "n" + i);
             apply(new ObjectOperation.Remove(key, after(put(key, ABSENT, 0)), ""));
         }
         assertThat(ObjectTables.DELETIONS.contains(keys(), ofBank)).isTrue();
@@ -182,5 +188,94 @@ class ObjectStateTest {
         apply(new ObjectOperation.Remove(ofShop, after(put(ofShop, ABSENT, 0)), ""));
         assertThat(ObjectTables.DELETIONS.contains(keys(), ofBank)).isFalse();
         assertThat(ObjectMark.FORGOTTEN.revision(keys())).isGreaterThanOrEqualTo(forgotten);
+    }
+
+    /// Applies an operation if a member would propose it.
+    private boolean isAdmitted(String user, ObjectOperation operation) {
+        store.publish();
+        var quota = new StorageQuota(0, Map.of("kubernetes", 400_000L));
+        Command command = ObjectState.MACHINE.command(Caller.of(user), operation);
+        if (new WriteAdmission(quota, new MemoryPools().get(HeapShare.LEASES), store, 1).refusal(command, _ -> {})
+                != null) {
+            return false;
+        }
+        var result = (CommandResult.ModuleResult)
+                store.apply(TERM, ++index, timeMillis, List.of(command)).getFirst();
+        assertThat(result.response()).isInstanceOf(ObjectOutcome.Applied.class);
+        return true;
+    }
+
+    /// Root stands for the controllers.
+    private Condition current(String user, StoredKey key) {
+        var row = ObjectTables.OBJECTS.row(keys(), key);
+        return new Condition(row == null ? 0 : row.modRevision(), 0, user.equals("root") ? TERM : 0);
+    }
+
+    private boolean writes(String user, StoredKey key, @Nullable StoredKey owner, boolean isDeleting) {
+        var links = new ObjectLinks(key.path(), isDeleting, List.of(), List.of());
+        var content = new ObjectContent("v1", Bytes.utf8("x".repeat(10_000)), null, isDeleting, List.of(), links);
+        return isAdmitted(user, new ObjectOperation.Put(key, current(user, key), user, content, 0, owner));
+    }
+
+    private boolean removes(String user, StoredKey key) {
+        return isAdmitted(user, new ObjectOperation.Remove(key, current(user, key), user));
+    }
+
+    private static StoredKey job(String team) {
+        return new StoredKey("batch", "jobs", team, "job");
+    }
+
+    private static StoredKey pod(String team) {
+        return new StoredKey("", "pods", team, "pod");
+    }
+
+    private void addTeamsWithJobs() {
+        store.apply(TERM, ++index, timeMillis, List.of(new AuthChange.AddUser("node-a", "")));
+        store.apply(TERM, ++index, timeMillis, CompetingTeams.commands());
+        for (String team : List.of("shop", "bank")) {
+            var limit = new AuthChange.LimitRole(team + ":team", UserLimits.of(UserLimit.STORED_BYTES, 100_000));
+            store.apply(TERM, ++index, timeMillis, List.of(limit.onBehalfOf(Caller.of("root"))));
+            writes("root", job(team).ofNamespace(), null, false);
+            writes(team + "-job", job(team), null, false);
+        }
+    }
+
+    @Test
+    void controllersCreateNothingForATeamWithTooMuchHistory() {
+        addTeamsWithJobs();
+        int pods = 0;
+        for (; pods < 40 && writes("root", pod("shop"), job("shop"), false); pods++) {
+            assertThat(removes("root", pod("shop"))).isTrue();
+        }
+        assertThat(pods).as("a quarter of the quota plus the limit").isEqualTo(20);
+        assertThat(writes("root", pod("bank"), job("bank"), false)).isTrue();
+    }
+
+    @Test
+    void theStatusOfAPodCountsForItsTeamAndNotForItsNode() {
+        addTeamsWithJobs();
+        List.of("shop", "bank").forEach(team -> writes("root", pod(team), job(team), false));
+        assertThat(IntStream.range(0, 40)
+                        .filter(_ -> writes("node-a", pod("shop"), null, false))
+                        .count())
+                .isEqualTo(23);
+        assertThat(writes("node-a", pod("bank"), null, false)).isTrue();
+        assertThat(writes("root", pod("shop"), null, true)).isTrue();
+        assertThat(writes("node-a", pod("shop"), null, true))
+                .as("the last status")
+                .isTrue();
+    }
+
+    @Test
+    void aTeamCanDeleteAnObjectHoweverMuchHistoryItHas() {
+        addTeamsWithJobs();
+        for (int i = 0; i < 40; i++) {
+            assertThat(writes("root", job("shop"), null, false)).isTrue();
+        }
+        assertThat(writes("shop-job", job("shop"), null, true)).isTrue();
+        assertThat(writes("shop-job", job("shop"), null, true))
+                .as("it is marked already")
+                .isFalse();
+        assertThat(removes("shop-job", job("shop"))).isTrue();
     }
 }

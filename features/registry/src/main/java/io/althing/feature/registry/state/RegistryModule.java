@@ -5,6 +5,7 @@ import io.althing.platform.state.Refusal;
 import io.althing.platform.state.RefusalException;
 import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.auth.RangePermission;
+import io.althing.store.command.Command;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.HistoryPolicy;
@@ -38,6 +39,20 @@ public final class RegistryModule extends TypedStateMachine<RegistryRequest> {
     @Override
     public HistoryPolicy history() {
         return HistoryPolicy.FOR_PEOPLE;
+    }
+
+    /// A member's report counts for the owner of the check. A worse health is always recorded.
+    @Override
+    public long historyAccount(Command.ModuleRequest request, long caller, KeyspaceView keys) {
+        List<RegistryOperation> operations = caller == 0 ? operationOf(request).operations() : List.of();
+        if (operations.size() != 1 || !(operations.getFirst() instanceof RegistryOperation.ReportHealth report)) {
+            return caller;
+        }
+        var view = new RegistryView(keys);
+        var check = report.check().name().equals(MemberCheck.NAME) ? null : view.check(report.check());
+        return check == null || report.health().compareTo(check.value().health()) > 0
+                ? 0
+                : view.accountOf(report.check());
     }
 
     /// Executes the operations in order, and stops at the first one that is rejected. The caller

@@ -15,10 +15,20 @@ import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.feature.registry.state.model.InstanceState;
 import io.althing.feature.registry.state.model.MemberCheck;
 import io.althing.feature.registry.state.model.Node;
+import io.althing.node.StorageQuota;
+import io.althing.node.WriteAdmission;
+import io.althing.platform.CompetingTeams;
+import io.althing.store.auth.Caller;
+import io.althing.store.auth.UserLimit;
+import io.althing.store.auth.UserLimits;
+import io.althing.store.command.AuthChange;
 import io.althing.store.command.GrantedLease;
 import io.althing.store.data.WorkBudget;
+import io.althing.store.memory.HeapShare;
+import io.althing.store.memory.MemoryPools;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -269,5 +279,34 @@ class ChecksTest {
 
         assertThat(fresh.store.lastSharedSteps()[0]).isLessThan(1_000_000);
         assertThat(fresh.instance(id).health()).isEqualTo(Health.WARNING);
+    }
+
+    @Test
+    void membersReportOnlyFailuresForATeamWithTooMuchHistory() {
+        Caller member = Caller.of("root");
+        var ofBank = new CheckId("n1", "bank");
+        CompetingTeams.commands().forEach(registry::apply);
+        registry.apply(new AuthChange.LimitRole("shop:team", UserLimits.of(UserLimit.STORED_BYTES, 10_000))
+                .onBehalfOf(member));
+        isAdmitted(CompetingTeams.SHOP, put(CHECK, "web-1", Health.PASSING));
+        isAdmitted(CompetingTeams.BANK, put(ofBank, "web-1", Health.PASSING));
+        for (int i = 0; i < 40; i++) {
+            isAdmitted(member, new RegistryOperation.ReportHealth(CHECK, Health.PASSING, i + "x".repeat(1_000)));
+        }
+        assertThat(isAdmitted(member, report(CHECK, Health.PASSING))).isFalse();
+        assertThat(isAdmitted(member, report(ofBank, Health.PASSING))).isTrue();
+        assertThat(isAdmitted(member, report(CHECK, Health.CRITICAL))).isTrue();
+        assertThat(isAdmitted(member, report(CHECK, Health.CRITICAL))).isFalse();
+    }
+
+    private boolean isAdmitted(Caller caller, RegistryOperation operation) {
+        var quota = new StorageQuota(0, Map.of("registry", 40_000L));
+        var admission = new WriteAdmission(quota, new MemoryPools().get(HeapShare.LEASES), registry.store, 1);
+        var command = registry.module.command(caller, RegistryRequest.of(operation));
+        if (admission.refusal(command, _ -> {}) != null) {
+            return false;
+        }
+        registry.apply(command);
+        return true;
     }
 }
