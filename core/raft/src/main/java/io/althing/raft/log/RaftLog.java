@@ -82,6 +82,11 @@ public final class RaftLog {
         return commitIndex;
     }
 
+    /// Only the simulator's patches call this method.
+    public long appliedIndex() {
+        return appliedIndex;
+    }
+
     /// Returns the index up to which the log is durable on this member's own disk.
     public long durableIndex() {
         return durableIndex;
