@@ -65,4 +65,10 @@ public interface Disk {
     ///
     /// @throws IOException if another process or handle holds it; the message says so
     AutoCloseable lock(Path file) throws IOException;
+
+    /// Gives an existing file blocks of the disk for a range, without writing them, and extends the
+    /// file if necessary. Returns false if that fails or is not supported.
+    default boolean allocate(Path file, long position, long bytes) {
+        return false;
+    }
 }

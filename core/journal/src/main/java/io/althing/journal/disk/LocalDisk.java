@@ -96,6 +96,11 @@ public final class LocalDisk implements Disk {
     }
 
     @Override
+    public boolean allocate(Path file, long position, long bytes) {
+        return BlockAllocation.allocate(file, position, bytes);
+    }
+
+    @Override
     public void createDirectories(Path directory) throws IOException {
         if (Files.isDirectory(directory)) {
             rejectWorldWritable(directory);

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class LocalDiskTest {
@@ -29,5 +30,18 @@ class LocalDiskTest {
             file.zero(20_000, 0);
             assertThat(Files.readAllBytes(path)).isEqualTo(Arrays.copyOf(expected, 15_000));
         }
+    }
+
+    @Test
+    void allocateExtendsAFileOrSaysThatItCannot() throws IOException {
+        Path path = Files.write(folder.resolve("file"), new byte[] {7});
+        var disk = new LocalDisk();
+        boolean isSupported = Files.getFileStore(folder).type().matches("ext4|xfs|tmpfs") && OS.LINUX.isCurrentOs();
+
+        assertThat(disk.allocate(path, 1, 1 << 20)).isEqualTo(isSupported);
+
+        assertThat(Files.readAllBytes(path)).isEqualTo(Arrays.copyOf(new byte[] {7}, isSupported ? 1 + (1 << 20) : 1));
+        assertThat(disk.allocate(path, 0, -1)).isFalse();
+        assertThat(disk.allocate(folder.resolve("missing"), 0, 1)).isFalse();
     }
 }

@@ -11,7 +11,7 @@ import java.util.SplittableRandom;
 /// needs that space. The methods ignore errors, because a member can run without the file, and the
 /// next write of data reports a failed disk. Thread-safe.
 final class ReserveFile {
-    /// Each piece is synced, because a concurrent sync of the journal waits for all unwritten data.
+    /// A written piece is synced, because a concurrent sync of the journal waits for all unwritten data.
     private static final int PIECE_BYTES = 1 << 20;
 
     private final Disk disk;
@@ -45,8 +45,11 @@ final class ReserveFile {
             if (isNew) {
                 disk.syncDirectory(directory);
             }
-            // Zeros would take no space on a file system that compresses.
             int length = (int) Math.min(bytes, PIECE_BYTES);
+            if (disk.allocate(path, file.size(), length)) {
+                return true;
+            }
+            // Zeros would take no space on a file system that compresses.
             var random = new SplittableRandom(file.size());
             long[] noise = new long[Math.ceilDiv(length, Long.BYTES)];
             for (int index = 0; index < noise.length; index++) {
