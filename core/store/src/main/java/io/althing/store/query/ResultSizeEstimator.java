@@ -5,6 +5,7 @@ import io.althing.store.command.KeyOperation;
 import io.althing.store.command.MemoryBudget;
 import io.althing.store.command.RangeQuery;
 import io.althing.store.data.KeyRange;
+import io.althing.store.engine.CacheOnly;
 import io.althing.store.keyspace.IndexRanges;
 import io.althing.store.keyspace.KeyEntry;
 import io.althing.store.tree.Tree;
@@ -54,6 +55,7 @@ public final class ResultSizeEstimator {
     private static long of(Tree<KeyEntry> keys, KeyRange range, long limit) {
         long count = Math.min(limit, IndexRanges.count(keys, range));
         long looked = Math.min(count, KEYS_MAX);
+        CacheOnly.spend((int) looked);
         var cursor = keys.ascending(IndexRanges.firstRank(keys, range));
         long bytes = 0;
         for (long i = 0; i < looked && cursor.next(); i++) {

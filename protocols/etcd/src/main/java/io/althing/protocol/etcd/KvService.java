@@ -204,10 +204,11 @@ final class KvService extends KVGrpc.KVImplBase {
     private <R extends CommandResult, A extends MessageLite> void write(
             Command command, StreamObserver<A> call, Class<R> type, Function<R, A> response) {
         MemoryLease reservation = lease(call);
+        Caller caller = AuthenticationInterceptor.currentCaller();
         reads.readInOrder(
                 WriteSource.current(),
-                AuthenticationInterceptor.currentCaller(),
-                () -> command instanceof KeyOperation operation ? member.store().estimateResultBytes(operation) : 0L,
+                caller,
+                () -> command instanceof KeyOperation operation ? expectedBytes(caller, operation) : 0L,
                 expected -> UnaryResponses.checked(call, () -> {
                     if (expected > Store.ENTRY_RESULT_BYTES_MAX) {
                         throw RequestErrors.of(CommandResult.Failure.RESPONSE_TOO_LARGE);
@@ -222,6 +223,12 @@ final class KvService extends KVGrpc.KVImplBase {
                             }));
                 }),
                 call::onError);
+    }
+
+    /// Returns 0 for a forbidden write, whose refusal must not reveal the sizes of others' keys.
+    private long expectedBytes(Caller caller, KeyOperation operation) {
+        long bytes = member.store().estimateResultBytes(operation);
+        return bytes == 0 || member.store().authorizer().check(caller, operation) == null ? bytes : 0;
     }
 
     private MemoryLease lease(StreamObserver<?> call) {
