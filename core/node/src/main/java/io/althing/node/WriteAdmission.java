@@ -21,7 +21,6 @@ import io.althing.store.data.KeyspaceUsage;
 import io.althing.store.data.Limit;
 import io.althing.store.memory.MemoryPool;
 import io.althing.store.module.StateMachineModule;
-import io.althing.store.module.WorkClass;
 import io.althing.store.share.FairShares;
 import java.time.Duration;
 import java.util.List;
@@ -168,10 +167,10 @@ public record WriteAdmission(
                         .findFirst()
                         .orElse(User.ROOT);
         long limit = store.auth().limitsOfPayer(payer).get(UserLimit.STORED_BYTES);
-        // Renewals, the reports of nodes and releases go on for longer, but they leave old versions too.
+        // Upkeep and releases go on for longer, but they leave old versions too.
         // Releases end last, so that a team can release the locks that it has taken.
-        boolean isRenewal = module.workClass(request) == WorkClass.LIVENESS || caller != 0 && caller != account;
-        long reserveBytes = !request.takesSpace() ? limit / 2 : isRenewal ? limit / 4 : 0;
+        long reserveBytes =
+                !request.takesSpace() ? limit / 2 : !request.isTeamData() && module.isUpkeep(request) ? limit / 4 : 0;
         long excessBytes = store.usage().modules().stream().mapToLong(excess).sum();
         return limit != UserLimits.UNLIMITED && excessBytes - limit > reserveBytes ? payer : null;
     }
@@ -267,14 +266,15 @@ public record WriteAdmission(
         // Most writes are within the guaranteed part, and need not look at the other features.
         long bytesMax = usedBytes < guaranteedBytes ? guaranteedBytes : quota.bytesMax(usage, store.usage());
         double percent = bytesMax > 0 ? 100.0 * usedBytes / bytesMax : 0;
-        if (percent > RESERVE_PERCENT || hasUsedItsReserve(user, bytesMax, usedBytes)) {
+        long ownBytes = percent < 100 ? 0 : storedBytes(user, request.module());
+        if (percent > RESERVE_PERCENT || hasUsedItsReserve(user, bytesMax, usedBytes, ownBytes)) {
             boolean isOverfull = percent > OVERFULL_PERCENT && request.takesSpace();
             return isOverfull ? GrowthLimit.FEATURE_OVERFULL : GrowthLimit.RESERVE_FULL;
         }
         if (!request.takesSpace()) {
             return GrowthLimit.NONE;
         }
-        if (percent >= 100 && !StorageQuota.hasSpace(bytesMax, usedBytes, storedBytes(user))) {
+        if (percent >= 100 && !StorageQuota.hasSpace(bytesMax, usedBytes, ownBytes)) {
             return GrowthLimit.FEATURE_FULL;
         }
         if (isFull(user)) {
@@ -284,12 +284,11 @@ public record WriteAdmission(
     }
 
     /// Returns whether a user has used its share of the reserve above a quota, or of the disks'.
-    private boolean hasUsedItsReserve(String user, long bytesMax, long usedBytes) {
+    private boolean hasUsedItsReserve(String user, long bytesMax, long usedBytes, long ownBytes) {
         long account = store.auth().hasTeams() ? accountOf(user) : 0;
         if (account == 0) {
             return false;
         }
-        long ownBytes = store.account(account).storedBytes;
         return diskReserve.isUsedUp(store, account)
                 || FairShares.isLarge(bytesMax, ownBytes)
                         && !StorageQuota.hasSpace(bytesMax / 100 * LARGE_OWNERS_PERCENT, usedBytes, ownBytes);
@@ -301,11 +300,11 @@ public record WriteAdmission(
                 : store.auth().permissions(user).account();
     }
 
-    /// Returns what a user stores in all features. What root stores is not counted, and neither is
+    /// Returns what a user stores in a feature. What root stores is not counted, and neither is
     /// anything while authentication is off, so these callers may have stored everything.
-    private long storedBytes(String user) {
+    private long storedBytes(String user, int module) {
         long account = accountOf(user);
-        return account == 0 ? Long.MAX_VALUE : store.account(account).storedBytes;
+        return account == 0 ? Long.MAX_VALUE : store.usage().bytesOfAccount(account, module);
     }
 
     private boolean isFull(String user) {

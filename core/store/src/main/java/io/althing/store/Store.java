@@ -254,7 +254,7 @@ public final class Store implements StoreView, KeyReads, AutoCloseable {
     /// entries are published.
     public void checkpointIndex() {
         StoreInvariant.check(!hasUnpublished, "a checkpoint has only changes that are in the engine");
-        storeIndex.checkpoint(revision(), applied().timeMillis());
+        storeIndex.checkpoint(revision(), applied().timeMillis(), membership().featureLevel());
     }
 
     @Override

@@ -49,6 +49,7 @@ public final class StoreImporter {
 
     private Engine.Batch batch;
     private long batchBytes;
+    private int level;
 
     public StoreImporter(Engine engine) {
         this(engine, StoreOptions.DEFAULT);
@@ -93,7 +94,7 @@ public final class StoreImporter {
     /// Writes a checkpoint, and deletes the replaced pages at once, because an import has no
     /// readers.
     private void checkpointIndex(long revision) {
-        storeIndex.checkpoint(revision, 0);
+        storeIndex.checkpoint(revision, 0, level);
         while (storeIndex.hasPagesToDelete(Long.MAX_VALUE)) {
             storeIndex.deleteSomePages(Long.MAX_VALUE);
         }
@@ -128,6 +129,7 @@ public final class StoreImporter {
 
     /// Sets the feature level of the imported data. Call it at most once.
     public void featureLevel(int level) {
+        this.level = level;
         MembershipRows.differences(MembershipState.NONE, MembershipState.NONE.raisedTo(level), this::meta);
     }
 

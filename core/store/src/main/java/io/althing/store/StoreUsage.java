@@ -1,5 +1,6 @@
 package io.althing.store;
 
+import io.althing.store.account.AccountEntry;
 import io.althing.store.account.OldVersions;
 import io.althing.store.cluster.AuditAction;
 import io.althing.store.data.KeyspaceUsage;
@@ -54,6 +55,16 @@ public final class StoreUsage {
 
     public List<StateMachineModule> modules() {
         return modules.all();
+    }
+
+    /// Returns an upper bound of what an account stores in one keyspace.
+    public long bytesOfAccount(long account, int keyspace) {
+        long elsewhere = all().stream()
+                .filter(each -> each.keyspace() != keyspace)
+                .map(each -> state.accounts().get(AccountEntry.keyOf(account, each.keyspace())))
+                .mapToLong(part -> part == null ? 0 : part.storedBytes)
+                .sum();
+        return state.account(account).storedBytes - elsewhere;
     }
 
     /// Returns the size of the old versions that are charged to the user with

@@ -8,6 +8,7 @@ import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.User;
 import io.althing.store.auth.UserLimit;
 import io.althing.store.auth.UserLimits;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.AuthChange;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
@@ -320,5 +321,28 @@ class StoredBytesTest {
         as("ann", deleteOf("a"));
         as("ann", new Command.RevokeLease(5));
         assertThat(stored("ann")).isZero();
+    }
+
+    @Test
+    void theBytesOfAUserInOneKeyspaceAreKnownFromTheSecondLevelOn() {
+        long ann = User.account("ann");
+        as("ann", FIRST.request("put a 1"));
+        store.checkpointIndex();
+        restart();
+        assertThat(store.usage().bytesOfAccount(ann, SECOND.number()))
+                .as("an upper bound")
+                .isEqualTo(KEY + 2);
+
+        apply(new Command.RaiseFeatureLevel(FeatureLevel.SECOND));
+        as("ann", FIRST.request("put a 12"));
+        store.checkpointIndex();
+        as("ann", SECOND.request("put b 123"));
+        limit("ann", 3 * KEY);
+        assertThat(as("ann", SECOND.request("put c 1"))).isEqualTo(Failure.STORED_BYTES_LIMIT);
+        for (int i = 0; i < 2; i++) {
+            assertThat(store.usage().bytesOfAccount(ann, FIRST.number())).isEqualTo(KEY + 3);
+            assertThat(store.usage().bytesOfAccount(ann, SECOND.number())).isEqualTo(KEY + 4);
+            restart();
+        }
     }
 }

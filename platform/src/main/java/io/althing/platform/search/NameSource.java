@@ -19,8 +19,34 @@ import java.util.stream.Stream;
 ///     prefixes
 /// @param isVisible returns whether the caller may see a name; it is called only for names that
 ///     match
+/// @param ofTeam returns the names of a team, without those of other teams
 public record NameSource(
-        String kind, BiFunction<Scope, String, Stream<Bytes>> names, BiPredicate<Scope, Bytes> isVisible) {
+        String kind,
+        BiFunction<Scope, String, Stream<Bytes>> names,
+        BiPredicate<Scope, Bytes> isVisible,
+        BiFunction<Scope, String, Stream<Bytes>> ofTeam) {
+    /// Creates a source in which the names of a team begin with the team's name.
+    public NameSource(
+            String kind, BiFunction<Scope, String, Stream<Bytes>> names, BiPredicate<Scope, Bytes> isVisible) {
+        this(
+                kind,
+                names,
+                isVisible,
+                (scope, team) -> Stream.concat(
+                        names.apply(scope, team).limit(1),
+                        Stream.of("-", "/", "%").flatMap(separator -> names.apply(scope, team + separator))));
+    }
+
+    /// Returns this source for names that have their team at any place, and a cheap permission.
+    public NameSource withTeamAnywhere() {
+        return new NameSource(
+                kind,
+                names,
+                isVisible,
+                (scope, team) -> names.apply(scope, "")
+                        .filter(name -> text(name).contains(team) && isVisible.test(scope, name)));
+    }
+
     /// The context of one search: the store to read, and the caller.
     public record Scope(StoreView store, Caller caller) {
         /// Returns the latest state of a state machine.

@@ -21,13 +21,13 @@ import io.althing.store.data.Limit;
 import io.althing.store.memory.HeapShare;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
-import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -131,16 +131,15 @@ public final class SearchService extends SearchGrpc.SearchImplBase {
     static FoundNames find(NameSource source, NameSource.Scope scope, String text) {
         Set<Bytes> found = new LinkedHashSet<>();
         String part = text.toLowerCase(Locale.ROOT);
-        collect(source, scope, text, part, found);
-        // The names of other teams must not use up the search before it comes to the caller's own.
-        for (Team team : scope.store()
-                .auth()
-                .teams()
-                .ofUser(Objects.requireNonNullElse(scope.caller().user(), ""))) {
-            collect(source, scope, team.name(), part, found);
-            collect(source, scope, "/" + team.name() + "/", part, found);
+        collect(source, scope, source.names().apply(scope, text), part, found);
+        // The names of other teams must neither use up the search, nor make it count as partial.
+        var teams = scope.store().auth().teams();
+        boolean isComplete = true;
+        for (Team team : teams.ofUser(Objects.requireNonNullElse(scope.caller().user(), ""))) {
+            isComplete &= collect(source, scope, source.ofTeam().apply(scope, team.name()), part, found);
         }
-        boolean isComplete = collect(source, scope, "", part, found);
+        isComplete &= collect(source, scope, source.names().apply(scope, ""), part, found)
+                || teams.ofCaller(scope.caller()) != null;
         return FoundNames.newBuilder()
                 .setKind(source.kind())
                 .addAllNames(found.stream()
@@ -152,18 +151,15 @@ public final class SearchService extends SearchGrpc.SearchImplBase {
                 .build();
     }
 
-    /// Adds to `found` the visible names that have the prefix and contain `part`. Stops once it has
+    /// Adds to `found` the visible names that contain `part`. Stops once it has
     /// one name more than fits into a response. Returns false if it gave up before examining all
     /// names.
     private static boolean collect(
-            NameSource source, NameSource.Scope scope, String prefix, String part, Set<Bytes> found) {
+            NameSource source, NameSource.Scope scope, Stream<Bytes> names, String part, Set<Bytes> found) {
         long endNanos = System.nanoTime() + SKIPPING_MAX.toNanos();
-        Iterator<Bytes> names = source.names().apply(scope, prefix).iterator();
-        for (int examined = 0; found.size() <= FOUND_MAX && names.hasNext(); examined++) {
-            if (examined == EXAMINED_MAX) {
-                return false;
-            }
-            Bytes name = names.next();
+        var examined = new AtomicInteger();
+        // An iterator would read each part of a flattened stream as a whole.
+        return names.takeWhile(_ -> found.size() <= FOUND_MAX).allMatch(name -> {
             if (name.length() <= NAME_BYTES_MAX
                     && NameSource.text(name).toLowerCase(Locale.ROOT).contains(part)) {
                 if (source.isVisible().test(scope, name)) {
@@ -172,7 +168,7 @@ public final class SearchService extends SearchGrpc.SearchImplBase {
                     return false;
                 }
             }
-        }
-        return true;
+            return examined.incrementAndGet() <= EXAMINED_MAX;
+        });
     }
 }

@@ -7,6 +7,8 @@ package io.althing.platform.state;
 /// @param rowsMax the most rows that a [Kind#LIMITED] table can have; 0 for all other kinds
 /// @param harmless see [#harmlessBecause]; empty if no reason is given
 public record Retention(Kind kind, String rule, int rowsMax, String harmless) {
+    static final String FIXED = "Each change replaces a row.";
+
     public enum Kind {
         USERS,
         AUTOMATIC,
@@ -30,8 +32,9 @@ public record Retention(Kind kind, String rule, int rowsMax, String harmless) {
     }
 
     /// Declares that the table has only `rows` possible keys, such as the constants of an enum.
+    /// All teams write the same rows, so no team is charged for them. Keep them small.
     public static Retention fixedRows(int rows) {
-        return limitedTo(rows, "Each change replaces a row.").harmlessBecause("No row displaces another.");
+        return limitedTo(rows, FIXED).harmlessBecause("No row displaces another.");
     }
 
     /// Says why the number that bounds the table changes no result and removes no evidence. Every

@@ -4,6 +4,7 @@ import io.althing.platform.encoding.Encoded;
 import io.althing.platform.encoding.KeyCodec;
 import io.althing.platform.encoding.Schema;
 import io.althing.platform.encoding.ValueCodec;
+import io.althing.store.auth.User;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
@@ -73,6 +74,8 @@ public final class Table<K, V> {
             per = Limit.Per.REQUEST,
             unit = Limit.Unit.BYTES)
     private static final int LEASED_ROW_BYTES_MAX = 512;
+
+    private static final long ROOT_ACCOUNT = User.account(User.ROOT);
 
     private final int number;
     private final String name;
@@ -238,7 +241,11 @@ public final class Table<K, V> {
         Row<K, V> old = current == null && isOldNeeded ? rowAt(keys, encodedKey.bytes()) : current;
         Runnable write = () -> {
             indexes.forEach(index -> index.update(keys, key, old, value, lease));
-            keys.put(encodedKey.bytes(), encodedValue.bytes(), lease);
+            if (retention != null && retention.rule().equals(Retention.FIXED) && keys.hasShares()) {
+                keys.runOnAccount(ROOT_ACCOUNT, () -> keys.put(encodedKey.bytes(), encodedValue.bytes(), lease));
+            } else {
+                keys.put(encodedKey.bytes(), encodedValue.bytes(), lease);
+            }
         };
         if (keys.isGrowthLimited() && isRenewal(old, value, encodedValue.bytes(), lease)) {
             keys.runOutsideQuota(write);

@@ -6,7 +6,8 @@ import io.althing.store.tree.Tree;
 import io.althing.store.tree.TreeEntry;
 
 /// The stored bytes and the leases of one user. The key of the entry is the user's
-/// [io.althing.store.auth.User#account] number, as eight bytes.
+/// [io.althing.store.auth.User#account] number, as eight bytes. An entry whose key continues with
+/// the number of a keyspace is a *part*: it has a lower bound of the user's bytes in that keyspace.
 public final class AccountEntry extends TreeEntry {
     /// The bytes that count against the user's limit: the user's current keys and values in all
     /// keyspaces, plus the memory overhead of the user's keys and leases.
@@ -20,7 +21,11 @@ public final class AccountEntry extends TreeEntry {
     public final int leases;
 
     AccountEntry(long account, long storedBytes, long refusals, int leases) {
-        super(keyOf(account));
+        this(keyOf(account), storedBytes, refusals, leases);
+    }
+
+    AccountEntry(byte[] key, long storedBytes, long refusals, int leases) {
+        super(key);
         this.leases = leases;
         this.storedBytes = storedBytes;
 
@@ -28,8 +33,7 @@ public final class AccountEntry extends TreeEntry {
     }
 
     static AccountEntry decode(byte[] key, ByteReader fields) {
-        return new AccountEntry(
-                new ByteReader(key).readLong(), fields.readVarint(), fields.readVarint(), (int) fields.readVarint());
+        return new AccountEntry(key, fields.readVarint(), fields.readVarint(), (int) fields.readVarint());
     }
 
     @Override
@@ -41,6 +45,14 @@ public final class AccountEntry extends TreeEntry {
     public static AccountEntry find(Tree<AccountEntry> accounts, long account) {
         var found = accounts.get(keyOf(account));
         return found == null ? new AccountEntry(account, 0, 0, 0) : found;
+    }
+
+    /// Returns the key of a part.
+    public static byte[] keyOf(long account, int keyspace) {
+        return new ByteWriter(Long.BYTES + 1)
+                .writeLong(account)
+                .writeByte(keyspace)
+                .toByteArray();
     }
 
     private static byte[] keyOf(long account) {

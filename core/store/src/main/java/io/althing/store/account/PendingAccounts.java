@@ -5,10 +5,12 @@ import io.althing.store.auth.LeaseOwner;
 import io.althing.store.auth.UserLimit;
 import io.althing.store.auth.UserLimits;
 import io.althing.store.data.ByteReader;
+import io.althing.store.data.Bytes;
 import io.althing.store.tree.Tree;
 import io.althing.store.tree.TreeEditor;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /// Sums up the bytes of current keys, values and leases for each user. Used on the apply thread
@@ -46,6 +48,20 @@ public final class PendingAccounts {
             var before = get(account);
             accounts.put(new AccountEntry(account, before.storedBytes + bytes, before.refusals, before.leases));
         }
+    }
+
+    /// Adds bytes to an account, and to its part for a keyspace.
+    public void charge(long account, int keyspace, long bytes) {
+        charge(account, bytes);
+        if (account != 0) {
+            chargePart(Bytes.wrap(AccountEntry.keyOf(account, keyspace)), bytes);
+        }
+    }
+
+    /// A part may lack the keys that were written at feature level 1, so it stops at 0.
+    public void chargePart(Bytes key, long bytes) {
+        long before = accounts.view().get(key.array()) instanceof AccountEntry part ? part.storedBytes : 0;
+        accounts.put(new AccountEntry(key.array(), Math.max(0, before + bytes), 0, 0));
     }
 
     /// Counts a lease for its owner.
@@ -98,11 +114,15 @@ public final class PendingAccounts {
 
     /// Returns what each account is charged for its keys, which a checkpoint of the index stores.
     /// The charges for leases are left out, because a start counts the leases again.
-    public SortedMap<Long, Long> keyBytes() {
+    ///
+    /// @param parts receives the key and the bytes of each part
+    public SortedMap<Long, Long> keyBytes(BiConsumer<Bytes, Long> parts) {
         var bytesByAccount = new TreeMap<Long, Long>();
         for (var cursor = accounts.current().ascending(0); cursor.next(); ) {
             long bytes = cursor.entry().storedBytes - LEASE_BYTES * cursor.entry().leases;
-            if (bytes != 0) {
+            if (bytes != 0 && cursor.entry().key().length > Long.BYTES) {
+                parts.accept(Bytes.wrap(cursor.entry().key()), bytes);
+            } else if (bytes != 0) {
                 bytesByAccount.put(new ByteReader(cursor.entry().key()).readLong(), bytes);
             }
         }

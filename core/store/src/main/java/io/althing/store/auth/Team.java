@@ -52,6 +52,11 @@ public record Team(String name) {
         return colon > 0 && isName(role.substring(0, colon)) ? new Team(role.substring(0, colon)) : null;
     }
 
+    /// Returns the account of the team that owns a name such as `shop-eu`, if that team exists.
+    public static long accountOfName(String name) {
+        return User.account(name.split("-", 2)[0] + OWN_ROLE);
+    }
+
     public String role(Rank rank) {
         return name
                 + switch (rank) {

@@ -2,6 +2,7 @@ package io.althing.store.index;
 
 import io.althing.store.data.ByteReader;
 import io.althing.store.data.ByteWriter;
+import io.althing.store.data.Bytes;
 import io.althing.store.engine.Column;
 import io.althing.store.engine.Engine;
 import io.althing.store.tree.Pager;
@@ -17,12 +18,14 @@ import java.util.TreeMap;
 ///     higher ids, which are then overwritten
 /// @param keyspaces the keyspaces that have keys, by number
 /// @param keyBytes the bytes that are charged for keys, by account
+/// @param parts the same bytes by account and keyspace; empty at feature level 1
 record IndexCheckpoint(
         long revision,
         long nextPageId,
         SortedMap<Integer, KeyspaceRoot> keyspaces,
         Tree.Root attachments,
-        SortedMap<Long, Long> keyBytes) {
+        SortedMap<Long, Long> keyBytes,
+        SortedMap<Bytes, Long> parts) {
     private static final byte[] ROW_KEY = {'C'};
 
     /// The tree of one keyspace, and the total size of its keys and values.
@@ -35,7 +38,7 @@ record IndexCheckpoint(
         var keyBytes = new TreeMap<Long, Long>();
         byte[] row = engine.get(Column.INDEX, ROW_KEY);
         if (row == null) {
-            return new IndexCheckpoint(0, Pager.FIRST_PAGE_ID, keyspaces, Tree.Root.EMPTY, keyBytes);
+            return new IndexCheckpoint(0, Pager.FIRST_PAGE_ID, keyspaces, Tree.Root.EMPTY, keyBytes, new TreeMap<>());
         }
         var in = new ByteReader(IndexPages.checked(ROW_KEY, row));
         for (int left = in.readCount(); left > 0; left--) {
@@ -44,7 +47,13 @@ record IndexCheckpoint(
         for (int left = in.readCount(); left > 0; left--) {
             keyBytes.put(in.readLong(), in.readVarint());
         }
-        return new IndexCheckpoint(in.readVarint(), in.readVarint(), keyspaces, readRoot(in), keyBytes);
+        var loaded = new IndexCheckpoint(
+                in.readVarint(), in.readVarint(), keyspaces, readRoot(in), keyBytes, new TreeMap<>());
+        // The row ends with its checksum.
+        while (in.remaining() > Integer.BYTES) {
+            loaded.parts.put(in.readBytes(), in.readVarint());
+        }
+        return loaded;
     }
 
     void writeTo(Engine.Batch batch) {
@@ -54,6 +63,7 @@ record IndexCheckpoint(
         out.writeVarint(keyBytes.size());
         keyBytes.forEach((account, bytes) -> out.writeLong(account).writeVarint(bytes));
         writeRoot(out.writeVarint(revision).writeVarint(nextPageId), attachments);
+        parts.forEach((key, bytes) -> out.writeBytes(key).writeVarint(bytes));
         IndexPages.put(batch, ROW_KEY, out.toByteArray());
     }
 

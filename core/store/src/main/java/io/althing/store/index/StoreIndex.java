@@ -2,6 +2,7 @@ package io.althing.store.index;
 
 import io.althing.store.account.OldVersions;
 import io.althing.store.account.PendingAccounts;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.StoreInvariant;
 import io.althing.store.data.WorkBudget;
@@ -66,6 +67,7 @@ public final class StoreIndex {
                 Tree.open(pager, LeaseAttachment::decode, checkpoint.attachments()), options.checkpointBytes());
         checkpoint.keyspaces().forEach((number, root) -> keyspaces.put(number, open(number, root)));
         checkpoint.keyBytes().forEach(accounts::charge);
+        checkpoint.parts().forEach(accounts::chargePart);
         this.checkpointTrees = currentTrees();
     }
 
@@ -175,7 +177,7 @@ public final class StoreIndex {
     ///
     /// @param revision the revision that the trees show
     /// @param nowMillis the cluster time of that state
-    public void checkpoint(long revision, long nowMillis) {
+    public void checkpoint(long revision, long nowMillis, int featureLevel) {
         while (deferredRows.step()) {
             // A start could not find the keys of an unfinished deletion in the new checkpoint.
         }
@@ -194,7 +196,9 @@ public final class StoreIndex {
         } catch (MissingPageException e) {
             throw e.asDamage();
         }
-        checkpoint = new IndexCheckpoint(revision, pager.nextPageId(), roots, attached, accounts.keyBytes());
+        var parts = new TreeMap<Bytes, Long>();
+        var keyBytes = accounts.keyBytes(featureLevel < FeatureLevel.SECOND ? (_, _) -> {} : parts::put);
+        checkpoint = new IndexCheckpoint(revision, pager.nextPageId(), roots, attached, keyBytes, parts);
         checkpointTrees = trees;
         Engine.Batch batch = engine.newBatch();
         int lists = unusedPages.add(batch, unused, nowMillis);

@@ -107,13 +107,13 @@ public final class KeyspaceIndex {
             }
             liveBytes -= old.sizeBytes();
             if (old.account != account) {
-                accounts.charge(account, -chargedBytes);
+                accounts.charge(account, number, -chargedBytes);
                 account = old.account;
                 chargedBytes = 0;
             }
             chargedBytes += old.chargedBytes(number);
         }
-        accounts.charge(account, -chargedBytes);
+        accounts.charge(account, number, -chargedBytes);
         keys.removeAll(removed, onProgress);
     }
 
@@ -134,7 +134,7 @@ public final class KeyspaceIndex {
 
     private void count(KeyEntry entry, int sign) {
         liveBytes += sign * entry.sizeBytes();
-        accounts.charge(entry.account, sign * entry.chargedBytes(number));
+        accounts.charge(entry.account, number, sign * entry.chargedBytes(number));
     }
 
     private void moveAttachment(byte[] key, long fromLease, long toLease) {

@@ -39,6 +39,12 @@ public interface StateMachineModule {
         return caller;
     }
 
+    /// Returns whether a request keeps existing work running, as a renewal does. Such a request is
+    /// refused later than others when its [#historyAccount] has too many versions.
+    default boolean isUpkeep(Command.ModuleRequest request) {
+        return workClass(request) == WorkClass.LIVENESS;
+    }
+
     /// Returns the keys whose changes record their time, user and protocol, or null for none.
     default @Nullable KeyRange authoredKeys() {
         return null;

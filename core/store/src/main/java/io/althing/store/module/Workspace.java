@@ -116,6 +116,11 @@ public interface Workspace extends KeyspaceView {
         return featureLevel() >= FeatureLevel.SECOND && auth().hasTeams();
     }
 
+    /// Returns the account of the team that owns a name. It is 0 without a team or shares.
+    default long teamAccountOf(String name) {
+        return hasShares() && auth().teams().ofName(name) != null ? Team.accountOfName(name) : 0;
+    }
+
     /// The size of a range, and the part that is charged to the team or user of the current request.
     record RangeUse(long bytes, long ownBytes, long ownRows) {}
 

@@ -72,13 +72,15 @@ public final class ConfigFeature implements Feature {
     @Override
     public List<NameSource> nameSources() {
         return List.of(new NameSource(
-                "config",
-                (scope, prefix) -> prefix.isEmpty()
-                        ? new ConfigReader(scope.keys(ConfigModule.NUMBER))
-                                .paths()
-                                .map(Bytes::utf8)
-                        : Stream.empty(),
-                (scope, path) -> scope.may(ConfigRights.toReadPath(ConfigPermission.RELEASES, NameSource.text(path)))));
+                        "config",
+                        (scope, prefix) -> prefix.isEmpty()
+                                ? new ConfigReader(scope.keys(ConfigModule.NUMBER))
+                                        .paths()
+                                        .map(Bytes::utf8)
+                                : Stream.empty(),
+                        (scope, path) ->
+                                scope.may(ConfigRights.toReadPath(ConfigPermission.RELEASES, NameSource.text(path))))
+                .withTeamAnywhere());
     }
 
     @Override

@@ -71,10 +71,11 @@ public final class RegistryFeature implements Feature {
     @Override
     public List<NameSource> nameSources() {
         return List.of(NameSource.of(
-                "service",
-                RegistryModule.NUMBER,
-                (keys, prefix) -> new RegistryView(keys).serviceNames(prefix),
-                RegistryView::serviceName));
+                        "service",
+                        RegistryModule.NUMBER,
+                        (keys, prefix) -> new RegistryView(keys).serviceNames(prefix),
+                        RegistryView::serviceName)
+                .withTeamAnywhere());
     }
 
     @Override

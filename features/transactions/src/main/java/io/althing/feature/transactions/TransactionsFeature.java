@@ -23,6 +23,7 @@ import io.althing.platform.settings.ProtocolSettings;
 import io.althing.platform.state.TeamRestore;
 import io.althing.platform.team.TeamNames;
 import io.althing.platform.team.TeamRows;
+import io.althing.store.auth.Team;
 import io.althing.store.data.Bytes;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.StateMachineModule;
@@ -69,7 +70,8 @@ public final class TransactionsFeature implements Feature {
                 "transaction",
                 (scope, prefix) -> reader(scope).ids(prefix).map(Bytes::utf8),
                 (scope, id) -> reader(scope).find(NameSource.text(id)) instanceof Transaction found
-                        && scope.may(TransactionAccess.toRead(found))));
+                        && scope.may(TransactionAccess.toRead(found)),
+                (scope, team) -> reader(scope).idsOf(Team.accountOfName(team)).map(Bytes::utf8)));
     }
 
     private static TransactionReader reader(NameSource.Scope scope) {

@@ -12,8 +12,10 @@ import io.althing.feature.kubernetes.state.ObjectTables;
 import io.althing.feature.kubernetes.state.StoredKey;
 import io.althing.feature.kubernetes.state.StoredObject;
 import io.althing.platform.search.NameSource;
+import io.althing.platform.state.Slice;
 import io.althing.store.data.Bytes;
 import io.althing.store.module.KeyspaceView;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -22,7 +24,7 @@ import java.util.stream.Stream;
 /// user finds only the objects that the user may list.
 public final class SearchedObjects {
     public static final NameSource SOURCE =
-            new NameSource("object", SearchedObjects::names, SearchedObjects::isVisible);
+            new NameSource("object", SearchedObjects::names, SearchedObjects::isVisible, SearchedObjects::ofTeam);
 
     private SearchedObjects() {}
 
@@ -36,6 +38,24 @@ public final class SearchedObjects {
                                 ObjectTables.OBJECTS.all().before("", "events").scan(keys),
                                 ObjectTables.OBJECTS.all().beyond(events).scan(keys))
                         .map(row -> Bytes.utf8(row.key().path()));
+    }
+
+    /// Seeks to the namespaces of a team in each resource.
+    private static Stream<Bytes> ofTeam(NameSource.Scope scope, String team) {
+        KeyspaceView keys = scope.keys(ObjectState.NUMBER);
+        var table = ObjectTables.OBJECTS;
+        var slices = new ArrayList<Slice<StoredKey, StoredObject>>();
+        for (var row = table.all().first(keys); row != null; ) {
+            StoredKey key = row.key();
+            if (!key.resource().equals("events")) {
+                slices.add(table.where(key.group(), key.plural(), team));
+                slices.add(table.startingWith(key.group(), key.plural(), team + "-"));
+            }
+            row = table.all().after(key.group(), key.plural()).first(keys);
+        }
+        return slices.stream()
+                .flatMap(slice -> slice.scan(keys))
+                .map(row -> Bytes.utf8(row.key().path()));
     }
 
     private static boolean isVisible(NameSource.Scope scope, Bytes name) {

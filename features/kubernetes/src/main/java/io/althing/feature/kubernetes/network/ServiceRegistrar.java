@@ -20,6 +20,7 @@ import io.althing.feature.registry.state.RegistryResponse.Reason;
 import io.althing.feature.registry.state.RegistryView;
 import io.althing.feature.registry.state.model.KubernetesNames;
 import io.althing.feature.registry.state.model.Node;
+import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestErrors;
 import java.util.ArrayList;
 import java.util.List;
@@ -138,7 +139,7 @@ public final class ServiceRegistrar implements ObjectReconciler {
         return write(key, changes).exceptionallyCompose(failure -> {
             // A full registry refuses the new endpoints, but must not keep those that are gone. The failure is still
             // reported, so that the new endpoints are retried.
-            return removals.isEmpty() || !RequestErrors.isOutOfSpace(RequestErrors.of(failure))
+            return removals.isEmpty() || RequestErrors.of(failure).kind() != ErrorKind.RESOURCE_EXHAUSTED
                     ? CompletableFuture.failedFuture(failure)
                     : write(key, removals).thenCompose(_ -> CompletableFuture.failedFuture(failure));
         });

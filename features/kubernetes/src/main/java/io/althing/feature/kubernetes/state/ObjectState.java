@@ -17,6 +17,7 @@ import io.althing.platform.state.TeamRestore;
 import io.althing.platform.state.Timer;
 import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.auth.RangePermission;
+import io.althing.store.auth.Team;
 import io.althing.store.auth.User;
 import io.althing.store.cluster.AuditAction;
 import io.althing.store.cluster.FeatureLevel;
@@ -62,6 +63,7 @@ public final class ObjectState extends TypedStateMachine<ObjectOperation> {
 
     private static final int EXPIRIES_PER_OPERATION = 200;
 
+    private static final String NODE_TAG = "node/";
     private static final String LEASE_GROUP = "coordination.k8s.io";
 
     /// An existing Lease may grow to this size while the feature is full.
@@ -127,6 +129,11 @@ public final class ObjectState extends TypedStateMachine<ObjectOperation> {
         if (old == null && put.owner() != null && keys.isAccountFull(keys.accountOf(OBJECTS.bytesOf(put.owner())))) {
             return Refused.OWNER_AT_LIMIT;
         }
+        // Events have no owner. They are refused later, because they explain the refusal above.
+        long team = put.condition().term() == 0 ? 0 : keys.teamAccountOf(key.namespace());
+        if (old == null && keys.isAccountOverdrawn(team)) {
+            return Refused.OWNER_AT_LIMIT;
+        }
         ObjectDeletion deletion = old == null ? DELETIONS.get(keys, key) : null;
         if (deletion != null) {
             DELETIONS.delete(keys, key);
@@ -142,7 +149,8 @@ public final class ObjectState extends TypedStateMachine<ObjectOperation> {
             OBJECTS.put(keys, key, object);
         } else {
             StoredKey payer = old == null && put.owner() != null ? put.owner() : key;
-            keys.runOnAccount(keys.accountOf(OBJECTS.bytesOf(payer)), () -> OBJECTS.put(keys, key, object));
+            long account = keys.accountOf(OBJECTS.bytesOf(payer));
+            keys.runOnAccount(account == 0 ? team : account, () -> OBJECTS.put(keys, key, object));
         }
         LostOwners.update(
                 keys,
@@ -263,20 +271,35 @@ public final class ObjectState extends TypedStateMachine<ObjectOperation> {
         return new HistoryPolicy(HISTORY_RETENTION, HISTORY_BYTES_MAX);
     }
 
-    /// Deletions always pass, and so do the updates of controllers: they follow from writes that
-    /// can be refused, and one pass may update the pods of several teams.
+    /// Deletions always pass. So do the few updates of controllers to a pod on a node, because one
+    /// pass marks the pods of all teams on a failed node. Only adoptions can repeat without end.
     @Override
     public long historyAccount(Command.ModuleRequest request, long caller, KeyspaceView keys) {
         if (!(operationOf(request) instanceof Put put)) {
             return 0;
-        } else if (put.content().links().isDeleting()) {
-            return OBJECTS.get(keys, put.key()) instanceof StoredObject old
-                            && !old.content().links().isDeleting()
-                    ? 0
-                    : caller;
         }
-        StoredKey payer = isPodStatus(put) ? put.key() : put.owner();
-        return payer == null ? caller : keys.accountOf(OBJECTS.bytesOf(payer));
+        ObjectLinks links = put.content().links();
+        boolean isController = put.condition().term() != 0;
+        boolean isOnNode = isController && links.tags().stream().anyMatch(tag -> tag.startsWith(NODE_TAG));
+        if ((links.isDeleting() || isOnNode) && OBJECTS.get(keys, put.key()) instanceof StoredObject stored) {
+            ObjectLinks old = stored.content().links();
+            if (links.isDeleting() != old.isDeleting()
+                    || isOnNode && links.owners().equals(old.owners())) {
+                return 0;
+            }
+        }
+        if (!isController && (links.isDeleting() || !isPodStatus(put))) {
+            return caller;
+        }
+        long account = keys.accountOf(OBJECTS.bytesOf(Objects.requireNonNullElse(put.owner(), put.key())));
+        return account == 0 ? Team.accountOfName(put.key().namespace()) : account;
+    }
+
+    @Override
+    public boolean isUpkeep(Command.ModuleRequest request) {
+        return super.isUpkeep(request)
+                || operationOf(request) instanceof Put put
+                        && (isPodStatus(put) || put.condition().term() != 0 && put.owner() == null);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.althing.feature.kubernetes.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.althing.feature.kubernetes.object.ObjectTags;
 import io.althing.feature.kubernetes.state.ObjectOperation.Condition;
 import io.althing.feature.kubernetes.state.ObjectOutcome.Refused;
 import io.althing.node.StorageQuota;
@@ -270,12 +271,54 @@ class ObjectStateTest {
     void aTeamCanDeleteAnObjectHoweverMuchHistoryItHas() {
         addTeamsWithJobs();
         for (int i = 0; i < 40; i++) {
-            assertThat(writes("root", job("shop"), null, false)).isTrue();
+            assertThat(updatesPodOnNode("owner")).isTrue();
         }
         assertThat(writes("shop-job", job("shop"), null, true)).isTrue();
         assertThat(writes("shop-job", job("shop"), null, true))
                 .as("it is marked already")
                 .isFalse();
         assertThat(removes("shop-job", job("shop"))).isTrue();
+    }
+
+    private boolean updatesPodOnNode(String owner) {
+        var links = new ObjectLinks(
+                "uid", false, List.of(new ObjectLinks.Owner(owner, false)), List.of(ObjectTags.node("a")));
+        var content = new ObjectContent("v1", Bytes.utf8("x".repeat(10_000)), null, false, List.of(), links);
+        return isAdmitted(
+                "root", new ObjectOperation.Put(pod("shop"), current("root", pod("shop")), "root", content, 0, null));
+    }
+
+    @Test
+    void theUpdatesOfControllersEndAfterAQuarterOfTheLimitMore() {
+        addTeamsWithJobs();
+        updatesPodOnNode("owner");
+        assertThat(IntStream.range(0, 40)
+                        .filter(_ -> writes("root", job("shop"), null, false))
+                        .count())
+                .isEqualTo(23);
+        assertThat(writes("root", job("bank"), null, false)).isTrue();
+        assertThat(updatesPodOnNode("owner")).as("its node has failed").isTrue();
+        assertThat(updatesPodOnNode("another")).as("an adoption").isFalse();
+    }
+
+    private static StoredKey event(String team, int number) {
+        return new StoredKey("", "events", team, "e" + number);
+    }
+
+    @Test
+    void eventsCountForTheHistoryOfTheirTeam() {
+        addTeamsWithJobs();
+        assertThat(IntStream.range(0, 40).allMatch(_ -> writes("root", event("shop", 0), null, false)))
+                .isFalse();
+        assertThat(writes("root", event("shop", 1), null, false)).isFalse();
+        assertThat(writes("root", event("bank", 0), null, false)).isTrue();
+    }
+
+    @Test
+    void theEventsOfATeamCannotFillTheQuota() {
+        addTeamsWithJobs();
+        assertThatThrownBy(() -> IntStream.range(0, 130).forEach(i -> writes("root", event("shop", i), null, false)))
+                .hasMessageContaining("OWNER_AT_LIMIT");
+        assertThat(writes("root", event("bank", 0), null, false)).isTrue();
     }
 }

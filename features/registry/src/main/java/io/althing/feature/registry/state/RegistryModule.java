@@ -1,10 +1,12 @@
 package io.althing.feature.registry.state;
 
+import io.althing.feature.registry.state.model.KubernetesNames;
 import io.althing.feature.registry.state.model.MemberCheck;
 import io.althing.platform.state.Refusal;
 import io.althing.platform.state.RefusalException;
 import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.auth.RangePermission;
+import io.althing.store.auth.Team;
 import io.althing.store.command.Command;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
@@ -46,13 +48,27 @@ public final class RegistryModule extends TypedStateMachine<RegistryRequest> {
     public long historyAccount(Command.ModuleRequest request, long caller, KeyspaceView keys) {
         List<RegistryOperation> operations = caller == 0 ? operationOf(request).operations() : List.of();
         if (operations.size() != 1 || !(operations.getFirst() instanceof RegistryOperation.ReportHealth report)) {
-            return caller;
+            return caller == 0 ? Team.accountOfName(kubernetesNamespace(operations)) : caller;
         }
         var view = new RegistryView(keys);
         var check = report.check().name().equals(MemberCheck.NAME) ? null : view.check(report.check());
         return check == null || report.health().compareTo(check.value().health()) > 0
                 ? 0
                 : view.accountOf(report.check());
+    }
+
+    /// Returns the namespace if the operations only register Kubernetes Services of one namespace,
+    /// and otherwise an empty text. The team of the namespace pays for this work of a controller.
+    private static String kubernetesNamespace(List<RegistryOperation> operations) {
+        List<String> namespaces = operations.stream()
+                .filter(each -> !(each instanceof RegistryOperation.DeleteInstance))
+                .map(each -> each instanceof RegistryOperation.PutInstance put
+                        ? put.instance().service()
+                        : each instanceof RegistryOperation.PutNode(var node, var _) ? node.name() : "")
+                .map(KubernetesNames::namespaceOf)
+                .distinct()
+                .toList();
+        return namespaces.size() == 1 ? namespaces.getFirst() : "";
     }
 
     /// Executes the operations in order, and stops at the first one that is rejected. The caller
@@ -66,6 +82,16 @@ public final class RegistryModule extends TypedStateMachine<RegistryRequest> {
         if (isAboutHealthOrMember(request)) {
             keys.useQuotaReserve();
         }
+        boolean mayBeForTeam = hasTimers && keys.hasShares() && keys.team() == null;
+        long team = mayBeForTeam ? keys.teamAccountOf(kubernetesNamespace(operations)) : 0;
+        if (keys.isAccountOverdrawn(team)) {
+            return new RegistryResponse.Refused(
+                    RegistryResponse.Reason.FULL, 0, "the team is far above its limit stored-bytes: delete some data");
+        }
+        return team == 0 ? write(operations, keys) : keys.onAccount(team, () -> write(operations, keys));
+    }
+
+    private RegistryResponse write(List<RegistryOperation> operations, Workspace keys) {
         var writer = new RegistryWriter(keys, hasTimers);
         for (int i = 0; i < operations.size(); i++) {
             try {

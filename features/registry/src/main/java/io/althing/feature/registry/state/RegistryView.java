@@ -22,7 +22,6 @@ import io.althing.feature.registry.state.RegistryTables.InstanceKey;
 import io.althing.feature.registry.state.RegistryTables.NameOnNode;
 import io.althing.feature.registry.state.RegistryTables.Spelling;
 import io.althing.feature.registry.state.RegistryTables.Subject;
-import io.althing.feature.registry.state.RegistryTables.Tag;
 import io.althing.feature.registry.state.model.Check;
 import io.althing.feature.registry.state.model.CheckId;
 import io.althing.feature.registry.state.model.CheckKind;
@@ -43,6 +42,7 @@ import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
 import io.althing.store.module.AsciiCase;
 import io.althing.store.module.KeyspaceView;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -50,6 +50,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -105,6 +106,15 @@ public record RegistryView(KeyspaceView keys) {
         return NODES.all().rows(keys, ALL).stream().map(Registered::of).toList();
     }
 
+    /// Returns the nodes with the wanted names, and loads no others.
+    public List<Registered<Node>> nodes(Predicate<String> isWanted) {
+        return NODES.all()
+                .scan(keys)
+                .filter(row -> isWanted.test(row.key()))
+                .map(Registered::of)
+                .toList();
+    }
+
     /// Returns the first `limit` nodes after a name, or from the start for null.
     public List<Node> nodesAfter(@Nullable String name, int limit) {
         return (name == null ? NODES.all() : NODES.all().after(name)).values(keys, limit);
@@ -115,13 +125,15 @@ public record RegistryView(KeyspaceView keys) {
         return row == null ? null : Registered.of(row);
     }
 
-    /// Returns all services with the tags of their instances.
     public SortedMap<String, SortedSet<String>> services() {
+        return services(_ -> true);
+    }
+
+    /// Returns the wanted services with the tags of their instances.
+    public SortedMap<String, SortedSet<String>> services(Predicate<String> isWanted) {
         var services = new TreeMap<String, SortedSet<String>>();
-        SERVICES.all().keys(keys, ALL).forEach(name -> services.put(name, new TreeSet<>()));
-        for (Tag each : TAGS.all().keys(keys, ALL)) {
-            Objects.requireNonNull(services.get(each.service())).add(each.tag());
-        }
+        serviceNames("").filter(isWanted).forEach(name -> services.put(name, new TreeSet<>()));
+        services.forEach((name, tags) -> TAGS.where(name).keys(keys, ALL).forEach(each -> tags.add(each.tag())));
         return services;
     }
 
@@ -195,8 +207,18 @@ public record RegistryView(KeyspaceView keys) {
     }
 
     public List<Registered<ServiceInstance>> instancesOn(String node) {
-        return RegistryTables.instancesOn(node, keys).stream()
-                .sorted(Comparator.comparing(key -> key.id().name()))
+        return instancesOn(node, _ -> true);
+    }
+
+    /// Returns a node's instances of the wanted services, and loads no others. It searches the
+    /// services instead of the node's instances if they are far fewer.
+    public List<Registered<ServiceInstance>> instancesOn(String node, Predicate<String> isWanted) {
+        Stream<InstanceKey> wanted = instanceCountOn(node) / 2 <= SERVICES.all().count(keys)
+                ? RegistryTables.instancesOn(node, keys).stream().filter(key -> isWanted.test(key.service()))
+                : serviceNames("")
+                        .filter(service -> !INSTANCES.where(service, node).isEmpty(keys) && isWanted.test(service))
+                        .flatMap(service -> INSTANCES.where(service, node).keys(keys, ALL).stream());
+        return wanted.sorted(Comparator.comparing(key -> key.id().name()))
                 .map(key -> Registered.of(Objects.requireNonNull(INSTANCES.row(keys, key))))
                 .toList();
     }
@@ -221,25 +243,31 @@ public record RegistryView(KeyspaceView keys) {
 
     /// Returns all checks on a node: its own and those of its instances.
     public List<Registered<Check>> checks(String node) {
-        return checks(CHECKS.where(node));
+        return checks(Stream.of(CHECKS.where(node)));
     }
 
     public List<Registered<Check>> checks() {
-        return checks(CHECKS.all());
+        return checks(Stream.of(CHECKS.all()));
     }
 
     /// Returns the checks of a node itself, without those of its instances.
     public List<Registered<Check>> checksOfNode(String node) {
-        return checks(CHECKS.where(node, ""));
+        return checks(Stream.of(CHECKS.where(node, "")));
     }
 
     /// Returns the checks of one instance, without those of its node.
     public List<Registered<Check>> checks(InstanceId id) {
-        return checks(CHECKS.where(id.node(), id.name()));
+        return checks(Stream.of(CHECKS.where(id.node(), id.name())));
     }
 
-    private List<Registered<Check>> checks(Slice<CheckKey, CheckRecord> slice) {
-        return slice.rows(keys, ALL).stream()
+    /// Returns the checks of some nodes themselves, and those of some instances.
+    public List<Registered<Check>> checks(Stream<String> nodes, Stream<InstanceId> instances) {
+        return checks(Stream.concat(
+                nodes.map(node -> CHECKS.where(node, "")), instances.map(id -> CHECKS.where(id.node(), id.name()))));
+    }
+
+    private List<Registered<Check>> checks(Stream<Slice<CheckKey, CheckRecord>> slices) {
+        return slices.flatMap(slice -> slice.rows(keys, ALL).stream())
                 .map(CheckRecord::registered)
                 .sorted(Comparator.comparing(
                                 (Registered<Check> each) -> each.value().id().node())
@@ -258,6 +286,15 @@ public record RegistryView(KeyspaceView keys) {
         return CHECKS_TO_RUN.all().keys(keys, ALL).stream()
                 .sorted(Comparator.comparing(CheckKey::node).thenComparing(CheckKey::name))
                 .map(key -> Objects.requireNonNull(CHECKS.get(keys, key)).check())
+                .toList();
+    }
+
+    /// Returns the [#checksToRun] that have one of these ids.
+    public List<Check> checksToRun(Collection<CheckId> ids) {
+        return ids.stream()
+                .flatMap(id -> Stream.ofNullable(RegistryTables.findCheck(id, keys)))
+                .filter(row -> row.value().isRunByMembers())
+                .map(row -> row.value().check())
                 .toList();
     }
 
@@ -364,12 +401,16 @@ public record RegistryView(KeyspaceView keys) {
         return CHANGES.where(Subject.ANY_CHECK).range();
     }
 
-    /// Returns the revision of the latest change of the definitions of [#checksToRun]. Changes of
-    /// health and output do not count.
-    public long revisionOfChecksToRun() {
-        return revision(CHANGES, Subject.DEFINITIONS_TO_RUN);
+    public static KeyRange keysOfChecks() {
+        return CHECKS.all().range();
     }
 
+    /// Decodes one of the [#keysOfChecks].
+    public static CheckId idOfCheck(Bytes key) {
+        return CHECKS.keyOf(key).id();
+    }
+
+    /// Returns the range that changes with the definitions of [#checksToRun], but not their health.
     public static KeyRange changesOfChecksToRun() {
         return CHANGES.where(Subject.DEFINITIONS_TO_RUN).range();
     }

@@ -175,7 +175,7 @@ class ChecksTest {
         var http = put(CHECK, "web-1", Health.CRITICAL, definition(CheckKind.HTTP, Duration.ZERO));
         long revision = registry.done(http);
         registry.done(put(new CheckId("n1", "other"), "", Health.PASSING), report(CHECK, Health.PASSING));
-        assertThat(registry.view().revisionOfChecksToRun()).isEqualTo(revision);
+        assertThat(revisionOfChecksToRun()).isEqualTo(revision);
         assertThat(registry.view().checksToRun()).containsExactly(registry.check(CHECK));
 
         long lease = registry.grantLease(7);
@@ -185,7 +185,7 @@ class ChecksTest {
         assertThat(registry.view().checkRunners()).isEmpty();
 
         revision = registry.done(new RegistryOperation.DeleteCheck(CHECK, ANY));
-        assertThat(registry.view().revisionOfChecksToRun()).isEqualTo(revision);
+        assertThat(revisionOfChecksToRun()).isEqualTo(revision);
         assertThat(registry.view().checksToRun()).isEqualTo(List.of());
     }
 
@@ -308,5 +308,49 @@ class ChecksTest {
         }
         registry.apply(command);
         return true;
+    }
+
+    private long revisionOfChecksToRun() {
+        return registry.view()
+                .keys()
+                .range(RegistryView.changesOfChecksToRun(), 1)
+                .getFirst()
+                .modRevision();
+    }
+
+    private void addTeamsWithSmallLimits() {
+        CompetingTeams.commands().forEach(registry::apply);
+        for (String role : List.of("shop:team", "bank:team")) {
+            registry.apply(new AuthChange.LimitRole(role, UserLimits.of(UserLimit.STORED_BYTES, 10_000))
+                    .onBehalfOf(Caller.of("root")));
+        }
+    }
+
+    private boolean registersEndpoint(String namespace, int id, int version) {
+        var endpoint = new InstanceId("n1", namespace + id);
+        return isAdmitted(Caller.of("root"), put("web." + namespace + ".svc", endpoint, 0, version + "x".repeat(200)));
+    }
+
+    @Test
+    void theEndpointsOfAKubernetesServiceCountForTheHistoryOfItsTeam() {
+        addTeamsWithSmallLimits();
+        assertThat(IntStream.range(0, 100).allMatch(i -> registersEndpoint("shop-eu", 0, i)))
+                .isFalse();
+        assertThat(registersEndpoint("bank", 0, 0)).isTrue();
+        assertThat(isAdmitted(
+                        Caller.of("root"), new RegistryOperation.DeleteInstance(new InstanceId("n1", "shop-eu0"), ANY)))
+                .isTrue();
+    }
+
+    @Test
+    void theEndpointsOfAKubernetesServiceCannotFillTheRegistry() {
+        addTeamsWithSmallLimits();
+        for (int batch = 0; batch < 10; batch++) {
+            var puts = IntStream.range(500 * batch, 500 * batch + 500)
+                    .<RegistryOperation>mapToObj(
+                            i -> put("web.shop.svc", new InstanceId("n1", "e" + i), 0, "x".repeat(200)));
+            registry.apply(registry.module.command(Caller.of("root"), new RegistryRequest(puts.toList())));
+        }
+        assertThat(registry.view().instances("web.shop.svc").size()).isBetween(1_000, 3_000);
     }
 }

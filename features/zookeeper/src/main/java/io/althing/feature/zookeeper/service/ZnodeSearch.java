@@ -10,7 +10,8 @@ public final class ZnodeSearch {
     public static final NameSource SOURCE = new NameSource(
             "znode",
             (scope, prefix) -> tree(scope).paths(prefix).map(Bytes::utf8),
-            (scope, path) -> isVisible(scope, NameSource.text(path)));
+            (scope, path) -> isVisible(scope, NameSource.text(path)),
+            (scope, team) -> tree(scope).pathsBelow("/" + team).map(Bytes::utf8));
 
     private ZnodeSearch() {}
 

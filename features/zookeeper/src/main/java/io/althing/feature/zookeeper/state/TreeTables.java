@@ -58,9 +58,10 @@ final class TreeTables {
             .retention(Retention.ownedByUsers(
                     "A user deletes the node, its session ends, or it is an unused container or TTL node."));
 
-    /// Has one row with the events of the latest change of the tree. Each change replaces the row.
-    static final Table<Empty, TreeEvents> LAST_EVENTS =
-            Table.of(6, "last events", Empty.class, TreeEvents.class).retention(Retention.fixedRows(1));
+    /// Has one row with the events of the latest change of the tree. Its writer pays for it.
+    static final Table<Empty, TreeEvents> LAST_EVENTS = Table.of(6, "last events", Empty.class, TreeEvents.class)
+            .retention(Retention.limitedTo(1, "Each change replaces the row.")
+                    .harmlessBecause("No row displaces another."));
 
     /// Has one row with the number that is added to a revision to get its zxid. The row exists only
     /// after a tree has been imported.

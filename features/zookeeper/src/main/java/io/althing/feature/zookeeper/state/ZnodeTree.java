@@ -158,6 +158,13 @@ public record ZnodeTree(KeyspaceView keys) {
                 .filter(path -> path.length() > 1 && !ZnodePaths.isReserved(path));
     }
 
+    /// Returns the paths of a node and of all its descendants, as a lazy stream.
+    public Stream<String> pathsBelow(String path) {
+        var deeper =
+                NODES.startingWith(path + "/").scan(keys).map(row -> row.key().path());
+        return Stream.concat(Stream.concat(paths(path).limit(1), paths(path + "/")), deeper);
+    }
+
     /// Returns whether there is a session with this id and password.
     public boolean hasSession(long id, Bytes password) {
         return SESSIONS.get(keys, id) instanceof SessionRecord session

@@ -49,7 +49,7 @@ final class AgentChecks {
         String node = call.agentNode();
         RegistryReader.answer(call, Scope.node(node), reader -> {
             var checks = JsonTrees.object();
-            for (JsonNode check : reader.visibleChecks(reader.view().checks(node), null)) {
+            for (JsonNode check : reader.visibleChecks(reader.checksOn(node, false), null)) {
                 String id = check.get("CheckID").asText();
                 if (!id.equals(MemberCheck.NAME)) {
                     checks.set(id, check);

@@ -33,6 +33,7 @@ import io.althing.protocol.consul.registry.Scope;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 
 /// The routes that list, register and deregister the service instances on the agent's node.
@@ -51,7 +52,9 @@ final class AgentServices {
     }
 
     private static List<Registered<ServiceInstance>> visible(ApiCall call, RegistryReader reader) {
-        return reader.view().instancesOn(call.agentNode()).stream()
+        // The member's own instance is never listed, so it does not count as a filtered result.
+        Predicate<String> isWanted = service -> service.equals(MemberCheck.INSTANCE) || reader.maySeeService(service);
+        return reader.view().instancesOn(call.agentNode(), isWanted).stream()
                 .filter(instance -> !id(instance).equals(MemberCheck.INSTANCE))
                 .filter(instance ->
                         reader.maySeeService(instance.value().definition().service()))

@@ -66,11 +66,8 @@ public final class CatalogRoutes {
         boolean isForSomeNodes = call.has("node-meta") || call.has("filter");
         RegistryReader.answer(call, isForSomeNodes ? Scope.INSTANCES : Scope.SERVICES, reader -> {
             var services = JsonTrees.object();
-            (isForSomeNodes ? services(reader, filter) : reader.view().services()).forEach((service, tags) -> {
-                if (reader.maySeeService(service)) {
-                    services.set(service, JsonTrees.array(tags));
-                }
-            });
+            (isForSomeNodes ? services(reader, filter) : reader.view().services(reader::maySeeService))
+                    .forEach((service, tags) -> services.set(service, JsonTrees.array(tags)));
             return services;
         });
     }
@@ -78,7 +75,7 @@ public final class CatalogRoutes {
     private static SortedMap<String, SortedSet<String>> services(RegistryReader reader, Filter filter) {
         var found = new TreeMap<String, SortedSet<String>>();
         var wanted = filter.forOneResult();
-        for (String service : reader.view().services().keySet()) {
+        for (String service : reader.view().serviceNames("").toList()) {
             for (Registered<ServiceInstance> instance : reader.instances(service)) {
                 if (wanted.test(catalogForm(reader, instance))) {
                     found.computeIfAbsent(service, _ -> new TreeSet<>())
@@ -138,9 +135,8 @@ public final class CatalogRoutes {
     }
 
     private static ArrayNode servicesOn(String node, RegistryReader reader, Filter filter) {
-        return filter.apply(reader.view().instancesOn(reader.view().spellingOfNode(node)).stream()
-                .filter(instance ->
-                        reader.maySeeService(instance.value().definition().service()))
+        String spelling = reader.view().spellingOfNode(node);
+        return filter.apply(reader.view().instancesOn(spelling, reader::maySeeService).stream()
                 .map(ServiceJson::of)
                 .toList());
     }

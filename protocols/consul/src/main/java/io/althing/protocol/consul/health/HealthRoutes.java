@@ -47,8 +47,7 @@ public final class HealthRoutes {
         String node = call.part(0);
         RegistryReader.answer(call, Scope.node(node), reader -> {
             String spelling = reader.view().spellingOfNode(node);
-            var instances = reader.view().instancesOn(spelling).stream();
-            var checks = RegistryReader.withStates(reader.view().checks(spelling), instances).stream()
+            var checks = reader.checksOn(spelling, true).stream()
                     .filter(check -> !call.has(RUN_BY_AGENT)
                             || !check.value().definition().agent().isEmpty())
                     .toList();
@@ -78,9 +77,7 @@ public final class HealthRoutes {
         Filter filter = Filter.of(call);
         var health = call.part(0).equals("any") ? null : HealthText.parse(call.part(0));
         RegistryReader.answer(call, Scope.CHECKS, reader -> {
-            var view = reader.view();
-            var instances = view.services().keySet().stream().flatMap(service -> view.instances(service).stream());
-            var checks = objects(reader.visibleChecks(RegistryReader.withStates(view.checks(), instances), health));
+            var checks = objects(reader.visibleChecks(reader.checksOn(null, true), health));
             return filter.apply(reader.nearestFirst(checks, "Node"));
         });
     }

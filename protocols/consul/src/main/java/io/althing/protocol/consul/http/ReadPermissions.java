@@ -31,12 +31,14 @@ public final class ReadPermissions {
         return isAllowed;
     }
 
+    public boolean isInTeam() {
+        return authorizer.isInTeam(caller);
+    }
+
     /// Returns whether a name must look as if it did not exist. That holds for a user of a team who
     /// may neither read nor write it.
     public boolean hides(Bytes name) {
-        return authorizer.isInTeam(caller)
-                && !allows(name)
-                && authorizer.checkWrite(caller, KeyRange.single(name)) != null;
+        return isInTeam() && !allows(name) && authorizer.checkWrite(caller, KeyRange.single(name)) != null;
     }
 
     /// Returns whether the caller may read at least one name with this prefix.
@@ -48,8 +50,6 @@ public final class ReadPermissions {
     /// has denied anything. A team never gets it, because it would show which data other teams
     /// have.
     public ApiResponse mark(ApiResponse response) {
-        return hasDenied && !authorizer.isInTeam(caller)
-                ? response.with("X-Consul-Results-Filtered-By-ACLs", "true")
-                : response;
+        return hasDenied && !isInTeam() ? response.with("X-Consul-Results-Filtered-By-ACLs", "true") : response;
     }
 }

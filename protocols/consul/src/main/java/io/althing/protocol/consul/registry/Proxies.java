@@ -15,7 +15,7 @@ public final class Proxies {
 
     public static List<Registered<ServiceInstance>> of(String service, RegistryReader reader) {
         var found = new ArrayList<Registered<ServiceInstance>>();
-        for (String each : reader.view().services().keySet()) {
+        for (String each : reader.view().serviceNames("").toList()) {
             for (Registered<ServiceInstance> instance : reader.instances(each)) {
                 if (isFor(service, instance.value().definition())) {
                     found.add(instance);

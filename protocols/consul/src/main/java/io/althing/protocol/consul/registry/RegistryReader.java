@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -87,8 +88,8 @@ public final class RegistryReader {
     /// `node-meta`.
     public List<ObjectNode> nodes() {
         var found = new ArrayList<ObjectNode>();
-        for (var node : view.nodes()) {
-            if (maySeeNode(node.value().name()) && hasLabels(node.value().labels())) {
+        for (var node : view.nodes(this::maySeeNode)) {
+            if (hasLabels(node.value().labels())) {
                 found.add(new NodeJson(datacenter).of(node));
             }
         }
@@ -202,6 +203,35 @@ public final class RegistryReader {
         }
         stateCheck(registered).forEach(check -> checks.add(CheckJson.of(check, instance)));
         return checks;
+    }
+
+    /// Returns the candidates for [#visibleChecks]. For a team, it loads only the visible checks.
+    /// Other callers are told whether a check was left out.
+    ///
+    /// @param node the node of the checks; null for all nodes
+    /// @param hasStates whether to add the checks of [#withStates]
+    public List<Registered<Check>> checksOn(@Nullable String node, boolean hasStates) {
+        boolean isInTeam = permissions.isInTeam();
+        Predicate<String> isWanted = service -> isInTeam ? maySeeService(service) : hasStates;
+        List<Registered<ServiceInstance>> instances = node != null
+                ? view.instancesOn(node, isWanted)
+                : view.serviceNames("")
+                        .filter(isWanted)
+                        .flatMap(each -> view.instances(each).stream())
+                        .toList();
+        List<Registered<Check>> checks;
+        if (isInTeam) {
+            Stream<String> nodes = node != null
+                    ? Stream.of(node)
+                    : view.nodes(this::maySeeNode).stream()
+                            .map(each -> each.value().name());
+            checks = view.checks(
+                    nodes,
+                    instances.stream().map(each -> each.value().definition().id()));
+        } else {
+            checks = node != null ? view.checks(node) : view.checks();
+        }
+        return hasStates ? withStates(checks, instances.stream()) : checks;
     }
 
     /// Returns the given checks, plus a maintenance check for each instance that is not

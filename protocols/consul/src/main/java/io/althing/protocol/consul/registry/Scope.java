@@ -62,7 +62,7 @@ public record Scope(Function<RegistryView, KeyRange> range, ToLongFunction<Regis
 
     private static long revisionOfInstances(RegistryView view) {
         long last = view.revisionOfServices();
-        for (String service : view.services().keySet()) {
+        for (String service : view.serviceNames("").toList()) {
             last = Math.max(last, view.revisionOfService(service));
         }
         return last;

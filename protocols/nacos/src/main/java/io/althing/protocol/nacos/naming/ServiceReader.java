@@ -136,7 +136,7 @@ final class ServiceReader {
         return latest(
                 caller,
                 ReadPermission.ANY_USER,
-                registry -> registry.services().keySet().stream()
+                registry -> registry.serviceNames("")
                         .map(ServiceId::ofRegistry)
                         .filter(service -> access.mayRead(caller, permission(service)))
                         .toList());

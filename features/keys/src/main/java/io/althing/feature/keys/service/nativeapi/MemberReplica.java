@@ -184,7 +184,7 @@ public final class MemberReplica implements KeysReplica, MetricsSource {
         }
         String user = Objects.requireNonNullElse(caller.user(), KeyOutcomes.ANYONE);
         long account = store.auth().isEnabled() ? store.auth().permissions(user).account() : 0;
-        long storedBytes = account == 0 ? Long.MAX_VALUE : store.account(account).storedBytes;
+        long storedBytes = account == 0 ? Long.MAX_VALUE : store.usage().bytesOfAccount(account, usage.keyspace());
         return read(
                         caller,
                         ReadPermission.ANY_USER,

@@ -3,6 +3,7 @@ package io.althing.feature.registry.service.healthcheck;
 import io.althing.feature.registry.service.healthcheck.probe.CheckRunner;
 import io.althing.feature.registry.state.model.Check;
 import io.althing.feature.registry.state.model.CheckId;
+import io.althing.feature.registry.state.model.Health;
 import io.althing.feature.registry.state.model.Loopback;
 import io.althing.node.Member.MemberView;
 import java.net.URI;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// All other checks are divided among the members by [Distribution].
 ///
 /// @param toRun the checks that this member runs
-/// @param stranded the checks that no member can run, and that this member reports as critical
+/// @param stranded the checks that no member can run, and that this member has yet to report
 record Assignment(List<Check> toRun, List<Stranded> stranded) {
     static final Assignment NONE = new Assignment(List.of(), List.of());
 
@@ -58,7 +59,10 @@ record Assignment(List<Check> toRun, List<Stranded> stranded) {
                 }
             } else if (Distribution.memberFor(check.id(), runners) == self) {
                 if (owner != null || isOfLoopback && !isOneMachine) {
-                    stranded.add(new Stranded(check.id(), owner));
+                    var found = new Stranded(check.id(), owner);
+                    if (check.health() != Health.CRITICAL || !check.output().equals(found.output())) {
+                        stranded.add(found);
+                    }
                 } else {
                     toRun.add(check);
                 }

@@ -36,6 +36,9 @@ public final class CheckSchedule implements AutoCloseable {
     @GuardedBy("this")
     private final Map<CheckId, Repetition> repetitions = new HashMap<>();
 
+    @GuardedBy("this")
+    private final Map<String, Integer> countsByOwner = new HashMap<>();
+
     /// The clock and the timer of a schedule, which a controller or an agent provides.
     public interface Timers {
         long nanoTime();
@@ -54,11 +57,24 @@ public final class CheckSchedule implements AutoCloseable {
     /// Replaces the set of checks that are run. A check whose definition has not changed keeps its
     /// schedule and its counts of successes and failures.
     public synchronized void setChecks(Collection<Check> checks) {
+        replaceChecks(repetitions.keySet(), checks);
+    }
+
+    /// Works like [#setChecks], but leaves the checks alone whose ids are not in `replaced`.
+    ///
+    /// @return the number of all checks that are run
+    synchronized int replaceChecks(Collection<CheckId> replaced, Collection<Check> checks) {
         // Reading the owners can fail, so it comes before any change.
         Map<String, List<Check>> byOwner = checks.stream().collect(Collectors.groupingBy(this::ownerOf));
-        Map<CheckId, Repetition> before = new HashMap<>(repetitions);
-        repetitions.clear();
+        Map<CheckId, Repetition> before = new HashMap<>();
+        for (CheckId id : List.copyOf(replaced)) {
+            if (repetitions.remove(id) instanceof Repetition known) {
+                before.put(id, known);
+                countsByOwner.computeIfPresent(known.firstOwner, (_, count) -> count == 1 ? null : count - 1);
+            }
+        }
         for (var own : byOwner.entrySet()) {
+            int count = countsByOwner.merge(own.getKey(), own.getValue().size(), Integer::sum);
             for (Check check : own.getValue()) {
                 Repetition known = before.get(check.id());
                 if (known != null && !known.isEnded && known.definition.equals(check.definition())) {
@@ -67,11 +83,12 @@ public final class CheckSchedule implements AutoCloseable {
                 } else {
                     var repetition = new Repetition(check, own.getKey());
                     repetitions.put(check.id(), repetition);
-                    repetition.begin(own.getValue().size() * SPREAD_NANOS);
+                    repetition.begin(count * SPREAD_NANOS);
                 }
             }
         }
         before.values().forEach(each -> each.isEnded = true);
+        return repetitions.size();
     }
 
     private synchronized String ownerOf(Check check) {

@@ -77,9 +77,8 @@ record MemberCheckRegistry(ControllerContext context) implements CheckRegistry {
         if (view.node(node) == null || !mayRead.test(RegistryView.nodeName(node))) {
             return null;
         }
-        return view.checks(node).stream()
+        return view.checksOfNode(node).stream()
                 .map(Registered::value)
-                .filter(check -> check.instance().isEmpty())
                 .map(Check::health)
                 .reduce(Health.PASSING, (one, other) -> one.compareTo(other) > 0 ? one : other);
     }

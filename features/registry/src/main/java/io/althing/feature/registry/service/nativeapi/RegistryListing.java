@@ -16,7 +16,6 @@ import io.althing.feature.registry.state.model.ServiceInstance;
 import io.althing.store.data.Bytes;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -30,17 +29,16 @@ record RegistryListing(RegistryView registry, long staleMillis, Predicate<Bytes>
         var response = ListServicesResponse.newBuilder()
                 .setRevision(registry.revision())
                 .setStaleMillis(staleMillis);
-        registry.services().tailMap(prefix).forEach((name, tags) -> {
-            if (name.startsWith(prefix) && mayRead.test(RegistryView.serviceName(name))) {
-                var instances = registry.instances(name);
-                response.addServices(ListedService.newBuilder()
-                        .setName(name)
-                        .addAllTags(tags)
-                        .setInstances(instances.size())
-                        .setAvailable((int) instances.stream()
-                                .filter(each -> each.value().isAvailable())
-                                .count()));
-            }
+        Predicate<String> isWanted = name -> name.startsWith(prefix) && mayRead.test(RegistryView.serviceName(name));
+        registry.services(isWanted).forEach((name, tags) -> {
+            var instances = registry.instances(name);
+            response.addServices(ListedService.newBuilder()
+                    .setName(name)
+                    .addAllTags(tags)
+                    .setInstances(instances.size())
+                    .setAvailable((int) instances.stream()
+                            .filter(each -> each.value().isAvailable())
+                            .count()));
         });
         return response.build();
     }
@@ -51,10 +49,9 @@ record RegistryListing(RegistryView registry, long staleMillis, Predicate<Bytes>
     ListNodesResponse nodes(String label) {
 
         var response = ListNodesResponse.newBuilder().setRevision(registry.revision());
-        for (Registered<Node> each : registry.nodes()) {
+        for (Registered<Node> each : registry.nodes(name -> mayRead.test(RegistryView.nodeName(name)))) {
             Node node = each.value();
-            boolean isWanted = label.isEmpty() || node.labels().containsKey(label);
-            if (isWanted && mayRead.test(RegistryView.nodeName(node.name()))) {
+            if (label.isEmpty() || node.labels().containsKey(label)) {
                 response.addNodes(node(node));
             }
         }
@@ -104,16 +101,13 @@ record RegistryListing(RegistryView registry, long staleMillis, Predicate<Bytes>
                 .filter(each -> each.health() != Health.PASSING)
                 .map(each -> each.definition().id())
                 .collect(Collectors.toSet());
-        Set<String> nodes = unhealthy.stream().map(InstanceId::node).collect(Collectors.toCollection(TreeSet::new));
-        for (String node : nodes) {
-            for (Registered<Check> each : registry.checks(node)) {
-                Check check = each.value();
-                boolean isOfNode = check.instance().isEmpty();
-                if (check.health() != Health.PASSING
-                        && (isOfNode || unhealthy.contains(new InstanceId(node, check.instance())))) {
-                    boolean isShown = !isOfNode || mayRead.test(RegistryView.nodeName(node));
-                    response.addFailing(failing(isShown ? check : check.withoutDetails()));
-                }
+        var nodes = unhealthy.stream().map(InstanceId::node).distinct();
+        for (Registered<Check> each : registry.checks(nodes, unhealthy.stream())) {
+            Check check = each.value();
+            if (check.health() != Health.PASSING) {
+                boolean isShown = !check.instance().isEmpty()
+                        || mayRead.test(RegistryView.nodeName(check.id().node()));
+                response.addFailing(failing(isShown ? check : check.withoutDetails()));
             }
         }
         return response.build();

@@ -93,6 +93,7 @@ public final class RegistryExport {
 
     static Page list(RegistryView registry, Predicate<Bytes> mayRead, @Nullable InstanceId after, int bytesMax) {
         var export = new RegistryExport(registry, mayRead, bytesMax);
+        Predicate<String> isReadable = service -> mayRead.test(RegistryView.serviceName(service));
         for (Registered<Node> node : registry.nodes()) {
             String name = node.value().name();
             int order = after == null ? 1 : name.compareTo(after.node());
@@ -102,13 +103,11 @@ public final class RegistryExport {
             if (order > 0 && mayRead.test(RegistryView.nodeName(name))) {
                 export.add(node.value());
             }
-            for (Registered<ServiceInstance> instance : registry.instancesOn(name)) {
+            for (Registered<ServiceInstance> instance : registry.instancesOn(name, isReadable)) {
                 var id = instance.value().definition().id();
                 if (order > 0 || after != null && id.name().compareTo(after.name()) > 0) {
                     export.add(instance.value(), node.value());
-                    // End the page only at an instance that the other cluster may read, because it receives that
-                    // id.
-                    if (export.isFull() && export.mayRead(instance.value())) {
+                    if (export.isFull()) {
                         return new Page(export.operations, id);
                     }
                 }

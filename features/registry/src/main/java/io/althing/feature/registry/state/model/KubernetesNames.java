@@ -23,6 +23,12 @@ public final class KubernetesNames {
         return service + "." + namespace + ".svc";
     }
 
+    /// Returns the namespace in a name from [#of], or an empty text for any other name.
+    public static String namespaceOf(String name) {
+        String[] parts = name.split("\\.", 4);
+        return parts.length == 3 && parts[2].equals("svc") ? parts[1] : "";
+    }
+
     public static String portLabel(String portName) {
         return portName.isEmpty() ? PORT_LABEL : PORT_LABEL + "-" + portName;
     }

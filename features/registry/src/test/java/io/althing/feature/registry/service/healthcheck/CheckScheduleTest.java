@@ -173,4 +173,18 @@ class CheckScheduleTest {
         assertThat(timers.tasks).isEmpty();
         assertThat(registry.reports).containsExactly("b PASSING a");
     }
+
+    @Test
+    void aChangeOfOneCheckLeavesTheOthersRunning() {
+        List.of("kept", "removed").forEach(this::add);
+        schedule.setChecks(registry.checks.values());
+        add("new");
+
+        var changed = List.of(new CheckId("n", "removed"), new CheckId("n", "new"));
+        assertThat(schedule.replaceChecks(changed, List.of(registry.checks.get("new"))))
+                .isEqualTo(2);
+
+        timers.runAll();
+        assertThat(registry.reports).containsExactly("kept PASSING a", "new PASSING a");
+    }
 }
