@@ -59,21 +59,43 @@ class SharedLimitsTest {
 
     @Test
     void theSearchForInterferenceFillsEachLimitOrSaysWhyNot() throws IOException {
-        List<String> lines = Files.readAllLines(
-                SourceStyleTest.ROOT.resolve("verification/integration/src/test/resources/team-limits.txt"));
+        List<String> lines = linesOfTheSearch();
 
         assertThat(LIMITS.stream()
                         .filter(field -> limit(field).per() == Limit.Per.CLUSTER)
                         .filter(field -> {
-                            String name = field.getDeclaringClass().getName().replace("io.althing.", "") + "."
-                                    + field.getName();
                             String steps = "fill|refused|full|shows|rows|queue"
                                     + (limit(field).shared() ? "" : "|stopped|unfilled");
                             return lines.stream()
-                                    .noneMatch(Pattern.compile(Pattern.quote(name) + " (" + steps + ") .+")
+                                    .noneMatch(Pattern.compile(Pattern.quote(nameOf(field)) + " (" + steps + ") .+")
                                             .asMatchPredicate());
                         }))
                 .as("Say in team-limits.txt how a team fills the limit")
                 .isEmpty();
+    }
+
+    @Test
+    void theSearchForInterferenceNamesOnlyLimitsThatExist() throws IOException {
+        assertThat(linesOfTheSearch().stream()
+                        .filter(line -> line.matches("\\w+\\..*"))
+                        .map(line -> line.split(" ", 2)[0]))
+                .isNotEmpty()
+                .allSatisfy(name -> {
+                    int dot = name.lastIndexOf('.');
+                    assertThat(Class.forName(
+                                    "io.althing." + name.substring(0, dot),
+                                    false,
+                                    getClass().getClassLoader()))
+                            .hasDeclaredFields(name.substring(dot + 1));
+                });
+    }
+
+    private static List<String> linesOfTheSearch() throws IOException {
+        return Files.readAllLines(
+                SourceStyleTest.ROOT.resolve("verification/integration/src/test/resources/team-limits.txt"));
+    }
+
+    private static String nameOf(Field field) {
+        return field.getDeclaringClass().getName().replace("io.althing.", "") + "." + field.getName();
     }
 }

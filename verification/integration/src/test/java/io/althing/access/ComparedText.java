@@ -58,7 +58,7 @@ final class ComparedText {
                     // A team's usage has rates, and the sizes of stored revisions and times.
                     "(),\"(storedBytes|used)\":\"\\d+\"",
                     // Totals.
-                    "(),\"(scheduledMessages|preparedMessages|connectionId|isPartial)\":[^,}]+",
+                    "(),\"(scheduledMessages|preparedMessages|connectionId)\":[^,}]+",
                     // Revisions and durations, and the values that are derived from them.
                     "(),\"(ageMillis\":\"\\d+|(\\d+[ms])+)\"",
                     "(\"tokens\"|\"expired\"):\\[[^\\]]*",
@@ -96,7 +96,7 @@ final class ComparedText {
             text = groupedByKind(text);
         }
         if (request.startsWith("Transactions/CountOutcomes") && reply.isOk()) {
-            // The interval in which a transaction ends depends on time.
+            // The interval in which a transaction ends depends on time. The console adds up the pages too.
             return OUTCOME_COUNT
                     .matcher(text)
                     .results()

@@ -105,11 +105,16 @@ final class GrpcWire implements Wire, AutoCloseable {
             Reply first = call.next();
             // RocketMQ sends the status before the messages.
             boolean hasMore = first.isOk() && MESSAGES.matcher(request).lookingAt();
-            return hasMore
-                    ? new Reply(
-                            true,
-                            first.text() + call.next().text() + call.next().text())
-                    : first;
+            if (!hasMore) {
+                return first;
+            }
+            String text = first.text() + call.next().text() + call.next().text();
+            // A member delivers the messages of a cancelled call again, so wait for its end.
+            String last = text;
+            while (!last.contains("Status{") && !last.contains(NO_RESPONSE)) {
+                last = call.next().text();
+            }
+            return new Reply(true, text);
         }
     }
 

@@ -1,6 +1,8 @@
 package io.althing.access;
 
 import io.althing.access.LimitRound.Step;
+import io.althing.feature.kubernetes.state.ObjectState;
+import io.althing.feature.kubernetes.state.ObjectTables;
 import io.althing.platform.state.Table;
 import io.althing.store.memory.HeapShare;
 import io.althing.store.share.FairSlots;
@@ -99,6 +101,7 @@ final class LimitFiller implements AutoCloseable {
             case "shop" -> repeat(step);
             case "flood" ->
                 congestion.flood(step.count(), step.subject(), () -> expand(step.request(), newVariables()));
+            case "cron" -> runCronJob(step);
             case "hold" -> congestion.hold(parts.at(step.subject()));
             case "release" -> congestion.releaseOldestHold();
             case "until" -> awaitParts(step);
@@ -147,6 +150,20 @@ final class LimitFiller implements AutoCloseable {
                     Stream.generate(() -> sender).limit(hasLogin ? SENDERS : 1).toList())) {
                 each.get();
             }
+        }
+    }
+
+    private void runCronJob(Step step) {
+        String batch = " /apis/batch/v1/namespaces/shop/";
+        var pods = ObjectTables.OBJECTS.where("", "pods", "shop");
+        Supplier<Integer> count = () -> pods.count(cluster.store().keys(ObjectState.NUMBER));
+        Map<String, Long> refusals = cluster.members.member(0).metrics().refusedPutsByUser;
+        for (int i = 0; i < step.count() && refusals.isEmpty(); i++) {
+            run(Step.parse("root kubernetes PATCH" + batch + "cronjobs/" + step.subject()
+                    + "/status {\"status\":{\"lastScheduleTime\":\"2020-01-01T00:00:00Z\"}}"));
+            await(count, each -> each == 30 || !refusals.isEmpty());
+            run(Step.parse("root kubernetes DELETE" + batch + "jobs?propagationPolicy=Background"));
+            await(count, each -> each == 0 || !refusals.isEmpty());
         }
     }
 

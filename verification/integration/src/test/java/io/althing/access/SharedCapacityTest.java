@@ -7,6 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.althing.feature.consul.state.ConsulModule;
 import io.althing.feature.consul.state.ConsulRequest;
 import io.althing.feature.consul.state.ConsulView;
+import io.althing.feature.kubernetes.nativeapi.SearchedObjects;
+import io.althing.feature.kubernetes.state.ObjectContent;
+import io.althing.feature.kubernetes.state.ObjectLinks;
+import io.althing.feature.kubernetes.state.ObjectOperation;
+import io.althing.feature.kubernetes.state.ObjectState;
+import io.althing.feature.kubernetes.state.StoredKey;
 import io.althing.feature.messaging.state.MessagingModule;
 import io.althing.feature.messaging.state.MessagingOperation;
 import io.althing.feature.messaging.state.MessagingRequest;
@@ -35,6 +41,7 @@ import io.althing.feature.registry.state.model.Node;
 import io.althing.feature.tasks.state.TaskModule;
 import io.althing.feature.tasks.state.TaskOperation;
 import io.althing.feature.tasks.state.TaskTables;
+import io.althing.feature.transactions.TransactionsFeature;
 import io.althing.feature.transactions.state.TransactionOperation;
 import io.althing.feature.transactions.state.TransactionReader;
 import io.althing.feature.transactions.state.TransactionRequest;
@@ -46,6 +53,7 @@ import io.althing.node.StorageQuota;
 import io.althing.node.WriteAdmission;
 import io.althing.platform.CompetingTeams;
 import io.althing.platform.feature.Features;
+import io.althing.platform.search.NameSource;
 import io.althing.platform.state.Refusal;
 import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.Store;
@@ -67,6 +75,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -462,5 +471,46 @@ class SharedCapacityTest {
             return RedisTables.KEYS.contains(
                     store.keys(RedisModule.NUMBER), RedisKey.of(0, words.from(1).getFirst()));
         });
+    }
+
+    @Test
+    void aSearchSkipsTheObjectsAndTransactionsOfOtherTeams() {
+        for (String namespace : List.of("bank", "bank-eu", "bank2", "shop")) {
+            var secret = new StoredKey("", "secrets", namespace, "a");
+            for (StoredKey key :
+                    List.of(secret.ofNamespace(), secret, new StoredKey("batch", "jobs", namespace, "a"))) {
+                var links = new ObjectLinks(key.path(), false, List.of(), List.of());
+                var content = new ObjectContent("v1", Bytes.utf8("{}"), null, false, List.of(), links);
+                send(
+                        ROOT,
+                        ObjectState.MACHINE,
+                        new ObjectOperation.Put(key, new ObjectOperation.Condition(0, 0, 0), "root", content, 0, null));
+            }
+        }
+        String random = UUID.nameUUIDFromBytes(new byte[1]).toString();
+        for (Caller caller : List.of(BANK, SHOP)) {
+            var begin = new TransactionOperation.Begin(
+                    random + caller.user(),
+                    TransactionKind.TCC,
+                    name(caller, 0),
+                    60_000,
+                    new RetryPolicy(1, 20, 3, 0),
+                    null,
+                    List.of(),
+                    false);
+            send(caller, TransactionsModule.MACHINE, TransactionRequest.of(List.of(begin)));
+        }
+
+        assertThat(Stream.of(
+                                SearchedObjects.SOURCE,
+                                new TransactionsFeature().nameSources().getFirst())
+                        .flatMap(source -> source.ofTeam().apply(new NameSource.Scope(store, BANK), "bank"))
+                        .map(NameSource::text))
+                .containsExactly(
+                        "secrets/bank/a",
+                        "secrets/bank-eu/a",
+                        "jobs.batch/bank/a",
+                        "jobs.batch/bank-eu/a",
+                        random + BANK.user());
     }
 }

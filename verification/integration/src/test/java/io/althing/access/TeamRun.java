@@ -70,6 +70,7 @@ final class TeamRun {
     private final CliRunner ctl;
     private final Path folder;
     private String protocol = "";
+    private boolean isFilling;
     private final OwnLimits ownLimits;
 
     private TeamRun(Set<Activity> activities, SecuredCluster cluster, Wires wires, Path folder) {
@@ -103,6 +104,7 @@ final class TeamRun {
                 var cluster = startCluster(round.flags(recursor.getLocalPort()));
                 var wires = new Wires(cluster)) {
             var run = new TeamRun(Set.of(Activity.BANK), cluster, wires, folder);
+            run.isFilling = true;
             run.prepare(script);
             try (var filler = new LimitFiller(run, script, cluster, hasShop)) {
                 round.steps().forEach(filler::run);
@@ -337,11 +339,14 @@ final class TeamRun {
         }
     }
 
-    /// Joins the pages of a list by time, which end after a total number of entries of all teams.
-    private static Wire.Reply readAllPages(Wire wire, String request, Client client) throws Exception {
+    /// Joins the pages of a list by time, as `ctl` and the console do. A page also ends after at
+    /// least 10,000 entries of all teams, so its end may differ if `shop` fills a limit of the
+    /// cluster. In all other runs, the number of pages counts.
+    private Wire.Reply readAllPages(Wire wire, String request, Client client) throws Exception {
         String period = request.startsWith("Changes/") ? "period_millis:86400000," : "";
         var all = new JsonObject();
-        for (JsonElement token = new JsonPrimitive(""); token != null; ) {
+        int pages = 0;
+        for (JsonElement token = new JsonPrimitive(""); token != null; pages++) {
             Wire.Reply reply = wire.send(
                     request.replace("{", "{" + period + "page:" + token + ",").replace(",}", "}"), client);
             if (!reply.isOk()) {
@@ -355,6 +360,7 @@ final class TeamRun {
                             .getAsJsonArray()
                             .addAll(items.getAsJsonArray()));
         }
+        all.addProperty("pages", isFilling ? 0 : pages);
         return new Wire.Reply(true, all.toString());
     }
 }
