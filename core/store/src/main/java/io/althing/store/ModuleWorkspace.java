@@ -295,6 +295,11 @@ final class ModuleWorkspace implements Workspace {
     }
 
     @Override
+    public boolean isChargedToCaller() {
+        return pendingState.accounts().accountAfter(0) != 0;
+    }
+
+    @Override
     public AuthState auth() {
         return pendingState.stagedAuth();
     }

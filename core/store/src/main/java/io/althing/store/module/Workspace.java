@@ -174,6 +174,11 @@ public interface Workspace extends KeyspaceView {
         return null;
     }
 
+    /// Returns whether the caller pays for what it writes. Root and controllers do not.
+    default boolean isChargedToCaller() {
+        return false;
+    }
+
     /// Returns the users and roles, including the changes of the current command.
     AuthState auth();
 

@@ -64,7 +64,10 @@ public final class RegistryModule extends TypedStateMachine<RegistryRequest> {
                 .filter(each -> !(each instanceof RegistryOperation.DeleteInstance))
                 .map(each -> each instanceof RegistryOperation.PutInstance put
                         ? put.instance().service()
-                        : each instanceof RegistryOperation.PutNode(var node, var _) ? node.name() : "")
+                        : each instanceof RegistryOperation.PutNode(var node, var _)
+                                        && node.labels().containsKey(KubernetesNames.NAMESPACE_LABEL)
+                                ? node.name()
+                                : "")
                 .map(KubernetesNames::namespaceOf)
                 .distinct()
                 .toList();
@@ -82,7 +85,7 @@ public final class RegistryModule extends TypedStateMachine<RegistryRequest> {
         if (isAboutHealthOrMember(request)) {
             keys.useQuotaReserve();
         }
-        boolean mayBeForTeam = hasTimers && keys.hasShares() && keys.team() == null;
+        boolean mayBeForTeam = hasTimers && keys.hasShares() && !keys.isChargedToCaller();
         long team = mayBeForTeam ? keys.teamAccountOf(kubernetesNamespace(operations)) : 0;
         if (keys.isAccountOverdrawn(team)) {
             return new RegistryResponse.Refused(

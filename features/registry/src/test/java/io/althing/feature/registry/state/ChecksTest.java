@@ -19,10 +19,13 @@ import io.althing.node.StorageQuota;
 import io.althing.node.WriteAdmission;
 import io.althing.platform.CompetingTeams;
 import io.althing.store.auth.Caller;
+import io.althing.store.auth.RangePermission;
+import io.althing.store.auth.Team;
 import io.althing.store.auth.UserLimit;
 import io.althing.store.auth.UserLimits;
 import io.althing.store.command.AuthChange;
 import io.althing.store.command.GrantedLease;
+import io.althing.store.data.KeyRange;
 import io.althing.store.data.WorkBudget;
 import io.althing.store.memory.HeapShare;
 import io.althing.store.memory.MemoryPools;
@@ -31,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -352,5 +356,28 @@ class ChecksTest {
             registry.apply(registry.module.command(Caller.of("root"), new RegistryRequest(puts.toList())));
         }
         assertThat(registry.view().instances("web.shop.svc").size()).isBetween(1_000, 3_000);
+    }
+
+    @Test
+    void aTeamDoesNotPayForWhatOthersNameLikeItsKubernetesServices() {
+        addTeamsWithSmallLimits();
+        var root = Caller.of("root");
+        var permission = new RangePermission(
+                RangePermission.Access.READ_WRITE, KeyRange.prefix(RegistryView.serviceName("app-")));
+        registry.apply(new AuthChange.AddUser("app", "").onBehalfOf(root));
+        registry.apply(new AuthChange.AddRole("app").onBehalfOf(root));
+        registry.apply(new AuthChange.GrantPermission("app", permission).onBehalfOf(root));
+        registry.apply(new AuthChange.GrantRole("app", "app").onBehalfOf(root));
+        LongSupplier ofBank = () -> registry.store.account(Team.accountOfName("bank")).storedBytes;
+
+        // A member creates this node for the client that registers the service.
+        isAdmitted(root, new RegistryOperation.PutNode(Node.shared("sdk-app-a.bank.svc"), ANY));
+        long afterNode = ofBank.getAsLong();
+        isAdmitted(root, put("shop-a_b.bank.svc", new InstanceId("n1", "shop-1"), 0));
+        long afterServiceOfShop = ofBank.getAsLong();
+        isAdmitted(Caller.of("app"), put("app-a.bank.svc", new InstanceId("n1", "app-1"), 0));
+
+        assertThat(registry.view().instances("app-a.bank.svc")).hasSize(1);
+        assertThat(List.of(afterNode, afterServiceOfShop, ofBank.getAsLong())).containsOnly(0L);
     }
 }

@@ -1,5 +1,7 @@
 package io.althing.feature.registry.state.model;
 
+import java.util.regex.Pattern;
+
 /// Defines how a Kubernetes Service appears in the registry, from which DNS answers queries for it.
 /// It becomes a node that has the Service's cluster address or external name. It also becomes a
 /// service with the same name, whose instances are the Service's endpoints.
@@ -15,6 +17,8 @@ public final class KubernetesNames {
     /// an instance, and `8080/tcp` on the node.
     public static final String PORT_LABEL = "port";
 
+    private static final Pattern NAME = Pattern.compile("[a-z0-9-]++\\.([a-z0-9-]++)\\.svc");
+
     private KubernetesNames() {}
 
     /// Returns the name of both the node and the service. It always ends in `.svc`, so users of
@@ -25,8 +29,8 @@ public final class KubernetesNames {
 
     /// Returns the namespace in a name from [#of], or an empty text for any other name.
     public static String namespaceOf(String name) {
-        String[] parts = name.split("\\.", 4);
-        return parts.length == 3 && parts[2].equals("svc") ? parts[1] : "";
+        var parts = NAME.matcher(name);
+        return parts.matches() ? parts.group(1) : "";
     }
 
     public static String portLabel(String portName) {
