@@ -19,12 +19,15 @@ import java.util.stream.Stream;
 ///     prefixes
 /// @param isVisible returns whether the caller may see a name; it is called only for names that
 ///     match
-/// @param ofTeam returns the names of a team, without those of other teams
+/// @param ofTeam returns the names of a team. A source that cannot seek to them returns [#SKIPPED] for
+///     each other name, so that the search can stop in time
 public record NameSource(
         String kind,
         BiFunction<Scope, String, Stream<Bytes>> names,
         BiPredicate<Scope, Bytes> isVisible,
         BiFunction<Scope, String, Stream<Bytes>> ofTeam) {
+    public static final Bytes SKIPPED = Bytes.EMPTY;
+
     /// Creates a source in which the names of a team begin with the team's name.
     public NameSource(
             String kind, BiFunction<Scope, String, Stream<Bytes>> names, BiPredicate<Scope, Bytes> isVisible) {
@@ -44,7 +47,7 @@ public record NameSource(
                 names,
                 isVisible,
                 (scope, team) -> names.apply(scope, "")
-                        .filter(name -> text(name).contains(team) && isVisible.test(scope, name)));
+                        .map(name -> text(name).contains(team) && isVisible.test(scope, name) ? name : SKIPPED));
     }
 
     /// The context of one search: the store to read, and the caller.

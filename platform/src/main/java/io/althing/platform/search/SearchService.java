@@ -59,6 +59,12 @@ public final class SearchService extends SearchGrpc.SearchImplBase {
     private static final Duration SKIPPING_MAX = Duration.ofMillis(500);
 
     @Limit(
+            of = "time in which a search skips other teams' names of one kind",
+            per = Limit.Per.REQUEST,
+            beyond = "the response says that it is partial")
+    private static final Duration OTHER_TEAMS_MAX = Duration.ofSeconds(3);
+
+    @Limit(
             of = "name that a search finds",
             per = Limit.Per.REQUEST,
             unit = Limit.Unit.BYTES,
@@ -154,17 +160,20 @@ public final class SearchService extends SearchGrpc.SearchImplBase {
     /// Adds to `found` the visible names that contain `part`. Stops once it has
     /// one name more than fits into a response. Returns false if it gave up before examining all
     /// names.
-    private static boolean collect(
+    static boolean collect(
             NameSource source, NameSource.Scope scope, Stream<Bytes> names, String part, Set<Bytes> found) {
-        long endNanos = System.nanoTime() + SKIPPING_MAX.toNanos();
+        long startNanos = System.nanoTime();
         var examined = new AtomicInteger();
         // An iterator would read each part of a flattened stream as a whole.
         return names.takeWhile(_ -> found.size() <= FOUND_MAX).allMatch(name -> {
+            if (name.equals(NameSource.SKIPPED)) {
+                return System.nanoTime() - startNanos <= OTHER_TEAMS_MAX.toNanos();
+            }
             if (name.length() <= NAME_BYTES_MAX
                     && NameSource.text(name).toLowerCase(Locale.ROOT).contains(part)) {
                 if (source.isVisible().test(scope, name)) {
                     found.add(name);
-                } else if (System.nanoTime() - endNanos > 0) {
+                } else if (System.nanoTime() - startNanos > SKIPPING_MAX.toNanos()) {
                     return false;
                 }
             }

@@ -65,7 +65,11 @@ public final class MessagingFeature implements Feature {
     public List<NameSource> nameSources() {
         return List.of(
                 NameSource.of(
-                        "topic", MessagingModule.NUMBER, MessagingDirectory::topics, MessagingNames::permissionOfTopic),
+                                "topic",
+                                MessagingModule.NUMBER,
+                                MessagingDirectory::topics,
+                                MessagingNames::permissionOfTopic)
+                        .withTeamAnywhere(),
                 NameSource.of(
                         "group",
                         MessagingModule.NUMBER,

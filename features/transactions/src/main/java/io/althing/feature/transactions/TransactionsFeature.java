@@ -30,6 +30,7 @@ import io.althing.store.module.StateMachineModule;
 import io.grpc.BindableService;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Registers the transaction log, the coordinator that calls participants, and the native API of
@@ -71,7 +72,11 @@ public final class TransactionsFeature implements Feature {
                 (scope, prefix) -> reader(scope).ids(prefix).map(Bytes::utf8),
                 (scope, id) -> reader(scope).find(NameSource.text(id)) instanceof Transaction found
                         && scope.may(TransactionAccess.toRead(found)),
-                (scope, team) -> reader(scope).idsOf(Team.accountOfName(team)).map(Bytes::utf8)));
+                (scope, team) -> idsOf(reader(scope), Team.accountOfName(team))));
+    }
+
+    private static Stream<Bytes> idsOf(TransactionReader reader, long account) {
+        return reader.ids("").map(id -> reader.accountOf(id) == account ? Bytes.utf8(id) : NameSource.SKIPPED);
     }
 
     private static TransactionReader reader(NameSource.Scope scope) {

@@ -59,8 +59,21 @@ public final class StackStore {
     public static final int STATE_BYTES_MAX = StackChange.CHUNKS_MAX * CHUNK_BYTES;
 
     private static final int SHORT_THREADS = 8;
+
+    @Limit(
+            of = "requests for stacks that wait at one member",
+            per = Limit.Per.CLUSTER,
+            shared = true,
+            beyond = "try later")
     private static final int SHORT_WAITING_MAX = 1_000;
+
     private static final int LONG_THREADS = 2;
+
+    @Limit(
+            of = "requests for large states that wait at one member",
+            per = Limit.Per.CLUSTER,
+            shared = true,
+            beyond = "try later")
     private static final int LONG_WAITING_MAX = 16;
 
     private final StateAccess<StackOperation> state;

@@ -279,9 +279,9 @@ public final class TransactionReader {
         return TRANSACTIONS.startingWith(prefix).scan(keys).map(Row::key);
     }
 
-    /// Returns the ids of the transactions that are charged to an account, as a lazy stream.
-    public Stream<String> idsOf(long account) {
-        return ids("").filter(id -> keys.accountOf(TRANSACTIONS.bytesOf(id)) == account);
+    /// Returns the account to which a transaction is charged.
+    public long accountOf(String id) {
+        return keys.accountOf(TRANSACTIONS.bytesOf(id));
     }
 
     /// Returns a page of at most `limit` transactions that the caller may read, sorted by id.
