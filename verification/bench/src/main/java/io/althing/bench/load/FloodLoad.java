@@ -20,7 +20,9 @@ import io.althing.client.messaging.TopicSettings;
 import io.althing.testkit.load.LoadDriver.Request;
 import io.althing.testkit.redis.RespClient;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +41,7 @@ record FloodLoad(Turn turn) {
 
     private static final double WARM_UP_STEP_SECONDS = 4;
     private static final int CONNECTION_ATTEMPTS = 12;
+    private static final int WINDOWS_ALONE = 5;
 
     private record Flow(Request request, int clients, double perSecond) {}
 
@@ -61,7 +64,7 @@ record FloodLoad(Turn turn) {
         for (int step = 0; (step + 1) * WARM_UP_STEP_SECONDS <= turn.get(WARM_UP); step++) {
             measure(WARM_UP_STEP_SECONDS - 1, lock, List.copyOf(floods.values()).get(step % floods.size()));
         }
-        LoadWindow alone = measure(turn.get(SECONDS), lock).getFirst();
+        LoadWindow alone = measureAlone(lock);
         alone.addTo(turn.figures(), "lock alone: ");
         for (var each : floods.entrySet()) {
             compare(each.getKey() + ": ", each.getValue(), lock, alone.millis(99));
@@ -69,6 +72,16 @@ record FloodLoad(Turn turn) {
         List<Althing> light = List.of(connect(last, "light"));
         share("messages", messages(heavy, 1 << 10, 1), messages(light, 1 << 10, 5));
         share("puts", puts(heavy, 1), puts(light, 5));
+    }
+
+    /// Returns the best of several windows. The members still merge the files of the warm-up during
+    /// the first ones, which would make all ratios look too good.
+    private LoadWindow measureAlone(Flow lock) throws IOException {
+        List<LoadWindow> windows = new ArrayList<>();
+        for (int i = 0; i < WINDOWS_ALONE; i++) {
+            windows.addAll(measure(turn.get(SECONDS), lock));
+        }
+        return Collections.min(windows, Comparator.comparingDouble(each -> each.millis(99)));
     }
 
     private void compare(String name, Flow flood, Flow lock, double aloneMillis) throws IOException {
