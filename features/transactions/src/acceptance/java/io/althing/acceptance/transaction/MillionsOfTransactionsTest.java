@@ -15,10 +15,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// After five million finished transactions on a heap of 512 MiB, the first id is still known, and
-/// sagas run at nine tenths or more of their rate in a new store.
-///
+/// After five million finished transactions on a heap of 512 MiB, the first id is still known.
 /// `-Dalthing.transactions=N` sets another number.
+///
+/// `-Dalthing.transactions.rate=true` adds a benchmark, which needs an idle machine: sagas must run
+/// at nine tenths or more of their rate in a new store.
 @Tag("thorough")
 class MillionsOfTransactionsTest {
     private static final int MEASURED = 100_000;
@@ -27,9 +28,10 @@ class MillionsOfTransactionsTest {
 
     @Test
     @Timeout(3_600)
-    void theFirstIdIsStillKnownAndTheRateHolds(@TempDir Path folder) throws IOException {
+    void theFirstIdIsStillKnown(@TempDir Path folder) throws IOException {
         String count = System.getProperty("althing.transactions", "5000000");
-        System.out.println(ChildProgram.java(MillionsOfTransactionsTest.class, folder.toString(), count)
+        String measuresRate = System.getProperty("althing.transactions.rate", "false");
+        System.out.println(ChildProgram.java(MillionsOfTransactionsTest.class, folder.toString(), count, measuresRate)
                 .jvmOptions("-Xmx512m")
                 .limit(Duration.ofHours(1))
                 .run()
@@ -88,13 +90,15 @@ class MillionsOfTransactionsTest {
                 }
             }
             transfer("compiling", full, MEASURED);
-            double share = compareWithNewStores(full, Path.of(arguments[0]));
+
             assertThat(full.beginFirst()).isEqualTo(firstResponse);
             assertThat(full.reader().find(FinishedTransactions.id(0)))
                     .extracting(Transaction::state)
                     .isEqualTo(TransactionState.COMMITTED);
             assertThat((long) full.reader().totals().over()).isEqualTo(full.count);
-            assertThat(share).isGreaterThanOrEqualTo(0.9);
+            if (Boolean.parseBoolean(arguments[2])) {
+                assertThat(compareWithNewStores(full, Path.of(arguments[0]))).isGreaterThanOrEqualTo(0.9);
+            }
         }
     }
 }
