@@ -23,7 +23,10 @@ class TeamCommandsTest {
 
     @Test
     void anAdministratorManagesItsTeamAndSeesNoOther() {
-        try (TestCluster cluster = TestCluster.start(1, "--bcrypt-cost=4").enableAuthentication("secret")) {
+        // The default objects of the team's namespace would add to its stored bytes at some later time.
+        try (TestCluster cluster = TestCluster.start(
+                        1, "--bcrypt-cost=4", "--kubernetes-controllers=all,-namespace-defaults")
+                .enableAuthentication("secret")) {
             CliRunner root =
                     CliRunner.of(cluster).with("ALTHING_PASSWORD", "secret").as("root");
             ok(root, "team add bank --admin bob");

@@ -505,6 +505,7 @@ class SharedCapacityTest {
                                 SearchedObjects.SOURCE,
                                 new TransactionsFeature().nameSources().getFirst())
                         .flatMap(source -> source.ofTeam().apply(new NameSource.Scope(store, BANK), "bank"))
+                        .filter(name -> !name.equals(NameSource.SKIPPED))
                         .map(NameSource::text))
                 .containsExactly(
                         "secrets/bank/a",
