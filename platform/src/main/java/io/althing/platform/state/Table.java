@@ -389,7 +389,7 @@ public final class Table<K, V> {
     }
 
     /// Checks that each row survives decoding and encoding unchanged, and that the indexes match
-    /// the rows.
+    /// the rows. A row may name an entry of an index twice, but two rows must not share one.
     ///
     /// @throws IllegalStateException if a check fails
     void check(KeyspaceView keys, List<Table<?, ?>> tables) {
@@ -406,7 +406,9 @@ public final class Table<K, V> {
         for (Index<K, V, ?> index : indexes) {
             List<Bytes> expected = tables.stream()
                     .flatMap(table -> table == this
-                            ? rows.stream().flatMap(row -> index.entries(row.key(), row.value()).stream())
+                            ? rows.stream()
+                                    .flatMap(row -> index.entries(row.key(), row.value()).stream()
+                                            .distinct())
                             : table.entriesIn(index.table, keys))
                     .toList();
             if (expected.size() != index.table.all().count(keys)
@@ -419,7 +421,9 @@ public final class Table<K, V> {
     private Stream<Bytes> entriesIn(Table<?, ?> indexTable, KeyspaceView keys) {
         return indexes.stream()
                 .filter(index -> index.table == indexTable)
-                .flatMap(index -> all().scan(keys).flatMap(row -> index.entries(row.key(), row.value()).stream()));
+                .flatMap(index -> all().scan(keys)
+                        .flatMap(row ->
+                                index.entries(row.key(), row.value()).stream().distinct()));
     }
 
     @Override
