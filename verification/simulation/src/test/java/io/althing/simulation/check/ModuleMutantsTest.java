@@ -112,6 +112,11 @@ class ModuleMutantsTest {
         assertThat(unnoticed("healing-", 5, HealingSimulationTest.class, "run")).isEmpty();
     }
 
+    @Test
+    void theModelOfTeamsNoticesEachBug() throws ReflectiveOperationException {
+        assertThat(unnoticed("team-", 10, TeamSimulationTest.class, "run")).isEmpty();
+    }
+
     /// Only few seeds have the right fault at the right moment, so this test tries more of them.
     @Test
     @Tag("thorough")
@@ -130,9 +135,11 @@ class ModuleMutantsTest {
         assertThat(PatchFile.of(Patch.Kind.MUTANT))
                 .filteredOn(mutant -> !mutant.test().isEmpty())
                 .isEqualTo(MUTANTS)
-                .allMatch(mutant -> mutant.name()
-                        .matches("(actor|reference|configuration|transaction|messaging"
-                                + "|consul|healing|keys|kubernetes|redis|repetition|sides|stack|standby|step)-.*"));
+                .allMatch(
+                        mutant -> mutant.name()
+                                .matches(
+                                        "(actor|reference|configuration|transaction|messaging"
+                                                + "|consul|healing|keys|kubernetes|redis|repetition|sides|stack|standby|step|team)-.*"));
     }
 
     private static List<String> unnoticed(String prefix, int mutantsMin, Class<?> test, String method)
