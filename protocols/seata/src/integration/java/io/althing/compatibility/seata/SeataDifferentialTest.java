@@ -1,6 +1,7 @@
 package io.althing.compatibility.seata;
 
 import static io.althing.platform.differential.Differential.pick;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.compatibility.seata.SeataApplication.Action;
 import io.althing.compatibility.seata.SeataApplication.Call;
@@ -17,9 +18,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.stream.Gatherers;
 import org.apache.seata.core.model.BranchStatus;
 import org.apache.seata.core.model.BranchType;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -32,25 +36,51 @@ import org.junit.jupiter.api.io.TempDir;
 class SeataDifferentialTest {
     private static final int CONCURRENT_CASES = 20;
 
-    @Test
-    void interleavedTransactionsAgree(@TempDir Path folder) throws IOException {
+    @AutoClose
+    private static PeerServers seata;
+
+    @AutoClose
+    private static TestCluster cluster;
+
+    private static int originalPort;
+    private static int ourPort;
+
+    @BeforeAll
+    static void start(@TempDir Path folder) throws IOException {
         Integer running = Integer.getInteger("seata.port");
-        try (PeerServers seata = running == null ? SeataServer.start(folder) : null;
-                TestCluster cluster =
-                        TestCluster.inJvm(1).withProtocols("seata").startAll()) {
-            int original = running == null ? seata.port(0) : running;
-            int ours = cluster.protocolPort(0, "seata");
-            Differential.inBatches(
-                            SeataDifferentialTest::generate,
-                            CONCURRENT_CASES,
-                            batch -> batch.stream()
-                                    .gather(Gatherers.mapConcurrent(
-                                            CONCURRENT_CASES, calls -> compare(calls, original, ours)))
-                                    .toList())
-                    .allowing(ListedDifferences.read(getClass(), "intended-differences.txt"))
-                    .shrinkingBy(Differential::shorterLists)
-                    .check(200);
-        }
+        seata = running == null ? SeataServer.start(folder) : null;
+        cluster = TestCluster.inJvm(1).withProtocols("seata").startAll();
+        originalPort = running == null ? seata.port(0) : running;
+        ourPort = cluster.protocolPort(0, "seata");
+    }
+
+    @Test
+    void interleavedTransactionsAgree() {
+        concurrently(SeataDifferentialTest::generate, SeataDifferentialTest::compare)
+                .shrinkingBy(Differential::shorterLists)
+                .check(200);
+    }
+
+    @Test
+    void sagasAreRecoveredByTheSameCalls() {
+        concurrently(ScriptedSaga::generate, saga -> {
+                    String name = "shop-" + UUID.randomUUID();
+                    var ours = saga.run(name, ourPort);
+                    assertThat(ours).as("%s", saga).containsEntry("isAbandoned", false);
+                    return Difference.between("SAGA " + saga, saga.run(name, originalPort), ours);
+                })
+                .check(100);
+    }
+
+    private static <C> Differential<C> concurrently(
+            Function<Random, C> generator, Function<C, List<Difference>> comparison) {
+        return Differential.inBatches(
+                        generator,
+                        CONCURRENT_CASES,
+                        batch -> batch.stream()
+                                .gather(Gatherers.mapConcurrent(CONCURRENT_CASES, comparison))
+                                .toList())
+                .allowing(ListedDifferences.read(SeataDifferentialTest.class, "intended-differences.txt"));
     }
 
     private static List<Call> generate(Random random) {
@@ -90,7 +120,7 @@ class SeataDifferentialTest {
         return calls;
     }
 
-    private static List<Difference> compare(List<Call> calls, int originalPort, int ourPort) {
+    private static List<Difference> compare(List<Call> calls) {
         String name = "shop-" + UUID.randomUUID();
         try (var original = new SeataApplication(name, originalPort);
                 var ours = new SeataApplication(name, ourPort)) {
