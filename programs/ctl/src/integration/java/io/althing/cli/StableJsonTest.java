@@ -5,8 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.althing.api.v1.MigrationItem;
+import io.althing.api.v1.ReadMigrationItemsRequest;
+import io.althing.api.v1.ReadMigrationItemsResponse;
 import io.althing.client.coordination.SessionOptions;
 import io.althing.testkit.TestCluster;
+import io.althing.testkit.migration.MigrateCtl;
+import io.althing.testkit.migration.OldSystem;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -82,18 +87,56 @@ class StableJsonTest {
                                 .replace("MEMBER", cluster.url(0))
                                 .replace("SESSION", session));
                 assertThat(ran.out()).as("%s: %s", command, ran.err()).isNotEmpty();
-                return parse(ran.out()).stream()
-                        .map(StableJsonTest::types)
-                        .distinct()
-                        .toList();
+                return typesOfLines(ran.out());
             });
         }
     }
 
     @Test
+    @Tag("extended")
+    void aLiveMigrationPrintsTheSameNamesAndTypes() throws Exception {
+        try (var out = Files.newOutputStream(folder.resolve("replaced"))) {
+            ReadMigrationItemsRequest.newBuilder().setKind("etcd").build().writeDelimitedTo(out);
+            ReadMigrationItemsResponse.newBuilder()
+                    .addItems(MigrationItem.getDefaultInstance())
+                    .build()
+                    .writeDelimitedTo(out);
+        }
+        try (var cluster = TestCluster.inJvm(1).withProtocols("etcd").startAll();
+                var old = OldSystem.start(OldSystem.Kind.ETCD, 1, folder);
+                var source = old.connect(true);
+                var background = new MigrateCtl(cluster, OldSystem.SECRET)) {
+            source.fill(0, 3, "old");
+            String options = String.join(" ", old.options()) + " --prefix app/";
+            var ctl = CliRunner.of(cluster).with("ALTHING_FROM_PASSWORD", OldSystem.SECRET);
+            var follower = new AtomicReference<MigrateCtl.Running>();
+            compare("migration.txt", command -> {
+                if (command.startsWith("migrate follow")) {
+                    follower.set(
+                            background.start("follow " + options + " -o json").awaitOutput("phase: following"));
+                    return typesOfLines(
+                            follower.get().output().lines().findFirst().orElseThrow());
+                }
+                if (command.endsWith("--settle 0")) {
+                    // Without a follower, this write remains a difference.
+                    follower.get().kill();
+                    source.write(1, "new");
+                }
+                var ran = run(ctl, command.replace("etcd SOURCE", options));
+                assertThat(ran.out()).as("%s: %s", command, ran.err()).isNotEmpty();
+                return typesOfLines(ran.out());
+            });
+        }
+    }
+
+    private static List<JsonNode> typesOfLines(String lines) throws IOException {
+        return parse(lines).stream().map(StableJsonTest::types).distinct().toList();
+    }
+
+    @Test
     void everyCommandIsRecordedOrListedWithAReason() throws IOException {
         List<String> lines = new ArrayList<>();
-        for (String file : List.of("values.txt", "types.txt", "unrecorded.txt")) {
+        for (String file : List.of("values.txt", "types.txt", "migration.txt", "unrecorded.txt")) {
             lines.addAll(Files.readAllLines(FILES.resolve(file)));
         }
         assertThat(commands(new CliRunner().cli().commands())
