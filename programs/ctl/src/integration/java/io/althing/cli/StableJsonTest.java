@@ -114,8 +114,12 @@ class StableJsonTest {
                 if (command.startsWith("migrate follow")) {
                     follower.set(
                             background.start("follow " + options + " -o json").awaitOutput("phase: following"));
-                    return typesOfLines(
-                            follower.get().output().lines().findFirst().orElseThrow());
+                    return typesOfLines(follower.get()
+                            .output()
+                            .lines()
+                            .filter(line -> line.startsWith("{"))
+                            .findFirst()
+                            .orElseThrow());
                 }
                 if (command.endsWith("--settle 0")) {
                     // Without a follower, this write remains a difference.

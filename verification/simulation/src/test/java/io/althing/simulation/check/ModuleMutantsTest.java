@@ -135,11 +135,10 @@ class ModuleMutantsTest {
         assertThat(PatchFile.of(Patch.Kind.MUTANT))
                 .filteredOn(mutant -> !mutant.test().isEmpty())
                 .isEqualTo(MUTANTS)
-                .allMatch(
-                        mutant -> mutant.name()
-                                .matches(
-                                        "(actor|reference|configuration|transaction|messaging"
-                                                + "|consul|healing|keys|kubernetes|redis|repetition|sides|stack|standby|step|team)-.*"));
+                .allMatch(mutant -> mutant.name()
+                        .matches("(actor|reference|configuration|transaction|messaging"
+                                + "|consul|healing|keys|kubernetes|redis|repetition"
+                                + "|sides|stack|standby|step|team)-.*"));
     }
 
     private static List<String> unnoticed(String prefix, int mutantsMin, Class<?> test, String method)

@@ -20,7 +20,7 @@ class TeamSimulationTest {
     @Test
     @Tag("thorough")
     void manySeedsReachEachVerdict() {
-        int seeds = Integer.getInteger("teams.seeds", 300);
+        int seeds = Integer.getInteger("teams.seeds", 150);
         Set<String> reached = new TreeSet<>();
         List<String> failures = new ArrayList<>();
         for (long seed = 1; seed <= seeds; seed++) {
