@@ -114,7 +114,7 @@ final class StacksCheck {
             List<String> ids =
                     before.queue.stream().map(each -> each.client().id()).toList();
             for (Waiter ahead : before.queue.subList(0, Math.max(0, ids.indexOf(after.lockId())))) {
-                boolean isExcused = ahead.dueMillis() <= holder.sinceMillis()
+                boolean isExcused = ahead.dueMillis() <= history.latestMillis(revision)
                         || (!ahead.client().readsJournal() && !before.journal.isEmpty());
                 require(
                         isExcused,
