@@ -719,7 +719,7 @@
       <dependency>
         <groupId>io.micrometer</groupId>
         <artifactId>micrometer-core</artifactId>
-        <version>1.15.7</version>
+        <version>1.15.12</version>
       </dependency>
       <!-- Databases for tests and examples. -->
       <dependency>
