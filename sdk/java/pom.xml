@@ -50,6 +50,22 @@
       <artifactId>grpc-netty</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <!-- Without these three, applications would get gRPC's older version of Netty, which lacks security fixes. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-http2</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-handler-proxy</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-native-unix-common</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <!-- The items of configuration in YAML and JSON. It has no dependencies. -->
     <dependency>
       <groupId>org.snakeyaml</groupId>

@@ -64,6 +64,10 @@
           <groupId>io.grpc</groupId>
           <artifactId>grpc-netty</artifactId>
         </exclusion>
+        <exclusion>
+          <groupId>io.netty</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
       </exclusions>
     </dependency>
     <dependency>
