@@ -47,7 +47,7 @@ class MixedVersionsTest {
             catchUpFromSnapshot(cluster, 2, Version.OLD);
 
             // One old member holds back the level, and all that it does not know.
-            assertThat(members.metric(0, VersionedCluster.LEVEL)).isEqualTo(FeatureLevel.RELEASED);
+            assertThat(members.metric(0, VersionedCluster.LEVEL)).isEqualTo(PreviousRelease.FEATURE_LEVEL);
             assertThat(CtlRunner.output("doctor", "--all", cluster.endpointsFlag()))
                     .containsPattern("feature level.*m2|m2.*feature level");
             assertThat(members.page(0, AddedFeature.PAGE)).contains("does not have state machine module added");

@@ -15,7 +15,10 @@ import java.time.Duration;
 /// The unpacked archive of the last release. The first use builds it from its commit below
 /// `target/releases`. The property `althing.previous` can name an archive or its folder instead.
 public final class PreviousRelease {
-    /// Version 1.0.0, whose feature level is `FeatureLevel.RELEASED`.
+    /// It is below `FeatureLevel.RELEASED` between the freeze of the next release and its tag.
+    public static final int FEATURE_LEVEL = 1;
+
+    /// Version 1.0.0.
     private static final String COMMIT = "e4e1988d2611e792f157020aae2dd92cac535456";
 
     private static final Duration BUILD_LIMIT = Duration.ofMinutes(30);

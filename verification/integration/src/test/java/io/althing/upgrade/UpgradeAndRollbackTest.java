@@ -164,7 +164,7 @@ class UpgradeAndRollbackTest {
     void theMembersAreUpgradedWithTheWayBackOpen() {
         standby.changeAll(Version.HELD_BACK);
         changeWithAKilledLeader(Version.HELD_BACK);
-        primary.awaitLevel(FeatureLevel.RELEASED);
+        primary.awaitLevel(PreviousRelease.FEATURE_LEVEL);
     }
 
     @Test
@@ -232,7 +232,7 @@ class UpgradeAndRollbackTest {
         primary.change(1, Version.NEW);
         primary.members.stop(2);
         int victim = primary.members.leader();
-        primary.awaitLevel(FeatureLevel.RELEASED);
+        primary.awaitLevel(PreviousRelease.FEATURE_LEVEL);
         primary.launch(2, Version.NEW);
         // The leader is the first member that applies the rise. It has not flushed the new formats yet.
         assertThat(Polling.isTrueWithin(

@@ -48,7 +48,7 @@ final class VersionedCluster {
         members = TestCluster.ofProcesses(Files.createDirectories(folder), size, "--warm-up=0")
                 .withToken(folder.getFileName().toString())
                 .withFlags(member -> versions[member] == Version.HELD_BACK
-                        ? List.of("--feature-level-max=" + FeatureLevel.RELEASED)
+                        ? List.of("--feature-level-max=" + PreviousRelease.FEATURE_LEVEL)
                         : List.of())
                 .withCommand(member -> (versions[member] == Version.OLD ? old : current)
                         .forShortRuns()

@@ -63,7 +63,7 @@ public class ReleasedApplyTest {
 
     @Test
     void theOperationsOfAllFeaturesHaveTheSameEffect(@TempDir Path directory) throws Exception {
-        GoldenLog log = GoldenLog.read(directory, targets, FeatureLevel.RELEASED);
+        GoldenLog log = GoldenLog.read(directory, targets, PreviousRelease.FEATURE_LEVEL);
         compare(1, log.entries());
         for (long seed : Campaign.seeds(SEEDS)) {
             var run = new FuzzRun(FuzzRun.Start.of(seed, targets, log), targets, log);
