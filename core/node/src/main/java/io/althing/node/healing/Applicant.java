@@ -60,9 +60,7 @@ public final class Applicant {
 
     /// Returns whether a member of the same cluster reports that the given member was removed.
     public static boolean isRemoved(JournalIdentity member, Map<String, ClusterInfo> responses) {
-        return responses.values().stream()
-                .anyMatch(each -> each.clusterId() == member.clusterId()
-                        && each.removed().contains(new MemberId(member.memberId())));
+        return responses.values().stream().anyMatch(each -> each.hasRemoved(member.clusterId(), member.memberId()));
     }
 
     private MemberId newId() throws IOException {

@@ -56,10 +56,34 @@ public final class MemberListController {
         scheduler.schedule(TimeUnit.MILLISECONDS.toNanos(member.status().electionTimeoutMillis()), () -> {
             if (member.status().role() == RaftRole.LEADER) {
                 member.health(onScheduler(this::queryAbsentMembers));
+            } else if (member.status().leaderId() == 0) {
+                stopIfRemoved();
             } else {
                 scheduleNext();
             }
         });
+    }
+
+    /// A member that starts with an old disk may know only peers that have been replaced since. None
+    /// of them can tell it of its removal, so it would occupy its address for ever.
+    private void stopIfRemoved() {
+        list.query(readList(), onScheduler(responses -> {
+            var own = member.status();
+            if (responses.values().stream().anyMatch(each -> each.hasRemoved(own.clusterId(), own.memberId()))) {
+                member.stopAsRemoved();
+            }
+            scheduleNext();
+        }));
+    }
+
+    /// Returns no URLs if the list is invalid.
+    private List<String> readList() {
+        try {
+            return list.read();
+        } catch (IOException e) {
+            warn("event=members_file_ignored reason=\"" + e.getMessage() + "\"");
+            return List.of();
+        }
     }
 
     private <T> Consumer<T> onScheduler(Consumer<T> step) {
@@ -67,11 +91,8 @@ public final class MemberListController {
     }
 
     private void queryAbsentMembers(ClusterHealth health) {
-        Pass pass;
-        try {
-            pass = new Pass(list.read(), member.store().membership(), health);
-        } catch (IOException e) {
-            warn("event=members_file_ignored reason=\"" + e.getMessage() + "\"");
+        var pass = new Pass(readList(), member.store().membership(), health);
+        if (pass.listed.isEmpty()) {
             scheduleNext();
             return;
         }

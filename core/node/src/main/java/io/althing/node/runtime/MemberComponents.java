@@ -248,7 +248,7 @@ final class MemberComponents {
                 streams,
                 environment,
                 this::sendToLeader,
-                removalShutdown);
+                this::stopAsRemoved);
         environment.core().execute(() -> {
             environment.peerNetwork().start(directory.identity().directory(), peerEventHandler);
             core.wake();
@@ -257,6 +257,11 @@ final class MemberComponents {
         leases.start();
         snapshotManager.start();
         applier.startMaintenance();
+    }
+
+    void stopAsRemoved() {
+        clusterMembership.markRemoved();
+        core.post(removalShutdown);
     }
 
     /// Answers all waiting requests, flushes the store, and closes store and journal.

@@ -40,11 +40,11 @@ final class PeerEventHandler implements PeerListener {
     private final PeerStreams streams;
     private final Environment environment;
     private final WriteQueue.BatchSender batchSender;
-    private final Runnable removalShutdown;
+    private final Runnable onRemoval;
 
     /// Connects the handler to the other parts of the member.
     ///
-    /// @param removalShutdown is run on the core thread once this member has been removed
+    /// @param onRemoval is run when a peer reports that this member has been removed
     PeerEventHandler(
             RaftLoop core,
             LeaseManager leases,
@@ -56,7 +56,7 @@ final class PeerEventHandler implements PeerListener {
             PeerStreams streams,
             Environment environment,
             WriteQueue.BatchSender batchSender,
-            Runnable removalShutdown) {
+            Runnable onRemoval) {
         this.core = core;
         this.leases = leases;
         this.snapshotManager = snapshotManager;
@@ -71,7 +71,7 @@ final class PeerEventHandler implements PeerListener {
         this.streams = streams;
         this.environment = environment;
         this.batchSender = batchSender;
-        this.removalShutdown = removalShutdown;
+        this.onRemoval = onRemoval;
     }
 
     @Override
@@ -168,10 +168,7 @@ final class PeerEventHandler implements PeerListener {
         String text = clusterMembership.refusalMessage(by, reason);
         switch (reason) {
             case WRONG_DIRECTORY -> environment.fatalErrorHandler().rejectedByPeers(text);
-            case REMOVED -> {
-                clusterMembership.markRemoved();
-                core.post(removalShutdown);
-            }
+            case REMOVED -> onRemoval.run();
             case OTHER_RESTORE -> {
                 if (clusterMembership.isOutvotedAfterRefusalBy(by)) {
                     environment.fatalErrorHandler().rejectedByPeers(text);

@@ -352,6 +352,11 @@ public final class RunningMember implements Member, AutoCloseable {
                 environment.monotonicClock().nanoTime(), done));
     }
 
+    /// Stops the process soon, because another member reports that this one has been removed.
+    public void stopAsRemoved() {
+        components.stopAsRemoved();
+    }
+
     /// Stops the member: answers waiting requests, flushes the store, and closes store and journal.
     @Override
     public void close() {

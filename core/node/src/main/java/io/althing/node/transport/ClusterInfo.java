@@ -72,6 +72,11 @@ public record ClusterInfo(long clusterId, long responder, List<ListedMember> mem
                 .orElse(null);
     }
 
+    /// Returns whether the response comes from this cluster, and says that it has removed this member.
+    public boolean hasRemoved(long cluster, long member) {
+        return clusterId == cluster && removed.contains(new MemberId(member));
+    }
+
     /// Returns whether the responding process still waits to join a cluster.
     public boolean isApplicant() {
         return clusterId == 0;

@@ -17,6 +17,11 @@ class HealingSimulationTest {
     }
 
     @Test
+    void aRemovedMemberThatKnowsNoCurrentPeerJoinsAgain() {
+        HealingRun.returnAfterAllPeersWereReplaced(1);
+    }
+
+    @Test
     @Tag("thorough")
     void theClusterHealsInManySeeds() {
         assertThat(runSeeds(Integer.getInteger("healing.seeds", 500)))
@@ -26,7 +31,7 @@ class HealingSimulationTest {
     private Set<String> runSeeds(int count) {
         Set<String> reached = new TreeSet<>();
         List<String> failures = new ArrayList<>();
-        for (long seed = 1; seed <= count; seed++) {
+        for (long seed = Long.getLong("healing.from", 1); seed <= count; seed++) {
             try {
                 reached.addAll(run(seed));
             } catch (AssertionError e) {

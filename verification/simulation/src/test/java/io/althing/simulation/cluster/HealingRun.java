@@ -103,6 +103,23 @@ public final class HealingRun {
         return run.reached;
     }
 
+    /// Replaces all members, and then starts the first one again with its old disk. A partition keeps
+    /// it from learning of its removal during the start.
+    public static void returnAfterAllPeersWereReplaced(long seed) {
+        var run = new HealingRun(seed);
+        run.create();
+        run.awaitHealthy();
+        for (Machine machine : run.machines.subList(0, run.size)) {
+            machine.swapVolume(run.new Volume());
+            run.awaitHealthy();
+        }
+        Machine first = run.machines.getFirst();
+        first.isolate(2 * SECOND);
+        first.swapVolume(first.detached);
+        run.awaitHealthy();
+        assertThat(run.reached).contains("old disk joined");
+    }
+
     private void create() {
         machines.forEach(Machine::supervise);
         write();
