@@ -3,7 +3,6 @@ package io.althing.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.server.CtlRunner;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.testkit.MemberPages;
 import io.althing.testkit.TestCluster;
 import io.althing.testkit.process.Polling;

@@ -307,7 +307,9 @@ final class FuzzRun {
         if (target.machine() == null) {
             // The bytes in a request to a module come from its codec, never from a client.
             boolean isForged = new Facts().with("", request).types().contains(Command.ModuleRequest.class);
-            return isForged ? null : (Command) request;
+            // A member replaces the lease id 0 by a random one.
+            boolean hasNoId = ((Command) request).unwrap() instanceof Command.GrantLease grant && grant.id() == 0;
+            return isForged || hasNoId ? null : (Command) request;
         }
         try {
             return target.machine().command(request);

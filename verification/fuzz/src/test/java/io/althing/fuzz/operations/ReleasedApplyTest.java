@@ -10,7 +10,6 @@ import io.althing.feature.tasks.state.TaskTables.Bundle;
 import io.althing.feature.tasks.state.TaskTables.GroupSpec;
 import io.althing.feature.tasks.state.TaskTables.Strategy;
 import io.althing.fuzz.Campaign;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandCodec;
 import io.althing.store.data.Bytes;
