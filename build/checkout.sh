@@ -292,7 +292,7 @@ fuzz() {
             --minutes,*) minutes=$2 ;;
             --seed,*) seed=$2 ;;
             --only,operations) fuzzers=OperationsFuzzTest ;;
-            --only,apply) fuzzers=ApplyCostFuzzTest ;;
+            --only,apply) fuzzers=ApplyCostCampaign ;;
             --only,ports) fuzzers=PortsFuzzTest ;;
             --only,parsers) fuzzers=ParsersCampaign ;;
             --target,*) target=$2 ;;

@@ -135,6 +135,21 @@ jobs:
       - run: ./althing test --only NacosDifferentialTest
       - run: ./althing test --only ApolloDifferentialTest
 
+  # This search measures processor time, so it needs the optimising JIT compiler and a machine of its own.
+  apply-costs:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: '25'
+          cache: maven
+      - run: ./althing fuzz --only apply
+
   # A push analyses only the files that have changed. A change can also cause a finding in a file that uses it.
   analysis:
     runs-on: ubuntu-24.04

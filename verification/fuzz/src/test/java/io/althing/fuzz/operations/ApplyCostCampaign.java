@@ -13,7 +13,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,13 +20,15 @@ import org.junit.jupiter.api.io.TempDir;
 /// Searches for requests that take far more processor time on the apply thread than they are
 /// charged. The budget cannot stop such a request in time, so it blocks all other writers.
 ///
+/// Only `./althing fuzz --only apply` runs this class. The charges assume a member's optimising JIT
+/// compiler, which the JVMs of the test suite turn off.
+///
 /// | system property | effect |
 /// |---|---|
 /// | `althing.fuzz.scenarios` | a regular expression that selects scenarios by name |
 /// | `althing.fuzz.keys` | the number of keys in [KeyScenarios] |
 /// | `althing.fuzz.runs` | how often a scenario must show a finding; 3 by default |
-@Tag("thorough")
-class ApplyCostFuzzTest {
+final class ApplyCostCampaign {
     /// A first run also loads and compiles code, so only the fastest of several runs counts.
     private static final int RUNS = Integer.getInteger("althing.fuzz.runs", 3);
 
