@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 /// Passes requests to the state machine modules. Also ends leases, because the keys of a lease can
 /// be in the keyspace of any module.
 final class ModuleApplier implements ModuleWorkspace.CommandScope, ModulePermissions {
+    /// The charge for notifying all modules of the end of a lease, each within a savepoint.
+    private static final int LEASE_END_STEPS = 300;
+
     private final PendingState pendingState;
     private final FailureContainment containment;
 
@@ -250,6 +253,7 @@ final class ModuleApplier implements ModuleWorkspace.CommandScope, ModulePermiss
             pendingState.author.leaseEnds(isExpiry);
         }
         pendingState.budget().withoutLimit(() -> {
+            pendingState.budget().stepSinceLevel2(LEASE_END_STEPS);
             pendingState.endLease(id, by != null);
             for (ModuleWorkspace workspace : workspaces) {
                 if (workspace != by && workspace.module.mayDependOnLeases(workspace)) {
