@@ -255,7 +255,8 @@ class UpgradeAndRollbackTest {
         assertThat(ChildProgram.awaitExit(primary.members.process(member))).isNotZero();
         List<String> lines = primary.logLines(member).stream().skip(before).toList();
         reportedLines.addAll(lines);
-        assertThat(lines).anyMatch(line -> line.contains("uses feature level"));
+        // If only the journal has the rise, 1.0.0 can reach a newer entry before it examines the level.
+        assertThat(lines).anyMatch(line -> line.contains("uses feature level") || line.contains("batch of version 5"));
     }
 
     @Test
