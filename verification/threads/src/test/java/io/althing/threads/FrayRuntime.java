@@ -17,7 +17,8 @@ import java.util.stream.Stream;
 /// this class links a runtime of its own, and keeps it for later runs.
 final class FrayRuntime {
     private static final Duration TIME_MAX = Duration.ofMinutes(30);
-    private static final String JDK_MODULES = "java.base,java.instrument,java.logging,java.rmi,jdk.jfr,jdk.unsupported";
+    private static final String JDK_MODULES =
+            "java.base,java.instrument,java.logging,java.rmi,jdk.jfr,jdk.management,jdk.unsupported";
     private static final String PLUGIN_JARS =
             "(fray-(instrumentation-(jdk|base)|runtime)|asm(-[a-z]+)?|kotlin-(stdlib|reflect))-[0-9.]+jar";
 
@@ -30,7 +31,8 @@ final class FrayRuntime {
     /// Returns the runtime below this folder, and links it first if it does not exist.
     static FrayRuntime in(Path folder) throws IOException {
         Path plugin = Path.of(jars("fray-instrumentation-jdk-.*"));
-        Path home = folder.resolve(Runtime.version() + "-" + plugin.getParent().getFileName());
+        Path home = folder.resolve(
+                Runtime.version() + "-" + plugin.getParent().getFileName() + "-" + JDK_MODULES.hashCode());
         if (!Files.exists(home)) {
             Path linked = folder.resolve("linking");
             FileTrees.delete(linked);
