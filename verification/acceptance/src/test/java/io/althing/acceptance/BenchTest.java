@@ -54,7 +54,15 @@ class BenchTest {
     private static void check(Figures figures) {
         assertThat(figures.all())
                 .isNotEmpty()
-                .allMatch(figure -> Double.isFinite(figure.value()) && figure.value() >= 0);
+                .allMatch(figure -> Double.isFinite(figure.value())
+                        ? figure.value() >= 0
+                        : isLatencyOfAMissedRate(figure.name(), figures));
+    }
+
+    /// A busy machine falls behind a fixed rate, and a request that was never sent has no latency.
+    private static boolean isLatencyOfAMissedRate(String name, Figures figures) {
+        String load = name.replaceFirst("p\\d+ ms$", "");
+        return figures.get(load + "requests/s") < figures.get(load + "due/s");
     }
 
     /// Returns a test for each load. The loads share one cluster, because a start takes longer than
