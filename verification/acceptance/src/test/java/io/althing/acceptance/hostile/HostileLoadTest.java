@@ -121,6 +121,12 @@ class HostileLoadTest {
         final AtomicInteger created = new AtomicInteger();
         final AtomicInteger refused = new AtomicInteger();
         final Map<String, Boolean> reasons = new ConcurrentHashMap<>();
+        volatile Throwable failure;
+
+        int count() {
+            assertThat(failure).as("the error of the stream").isNull();
+            return created.get() + refused.get();
+        }
 
         @Override
         public void onNext(WatchResponse answer) {
@@ -133,7 +139,9 @@ class HostileLoadTest {
         }
 
         @Override
-        public void onError(Throwable cause) {}
+        public void onError(Throwable cause) {
+            failure = cause;
+        }
 
         @Override
         public void onCompleted() {}
@@ -364,7 +372,11 @@ class HostileLoadTest {
         for (int i = 0; i < count; i++) {
             stream.onNext(watch("key"));
         }
-        Polling.await("all have a response", () -> answers.created.get() + answers.refused.get() == count);
+        // The member handles one request at a time, so the duration of all depends on the load of the machine.
+        for (int seen = 0; seen < count; seen = answers.count()) {
+            int before = seen;
+            Polling.await("a further watcher has a response", () -> answers.count() > before);
+        }
         return answers;
     }
 
