@@ -16,10 +16,10 @@ public final class FeatureLevel {
     /// The level that this version of the program supports.
     public static final int NEWEST = SECOND;
 
-    /// The newest level that a release has; version 1.0 has level 1. The stored formats and the
+    /// The newest level that a release has; version 1.1 has level 2. The stored formats and the
     /// behaviour of the levels up to this one never change, so each change needs a higher level.
     /// Only tests read this constant, to enforce that rule.
-    public static final int RELEASED = 1;
+    public static final int RELEASED = SECOND;
 
     private FeatureLevel() {}
 }
