@@ -36,10 +36,9 @@ final class TransactionTraffic {
     static Request seata(Turn turn) throws IOException {
         BenchCluster cluster = turn.cluster();
         var resources = new AtomicInteger();
-        var clients = new BlockingClients<>(turn, _ -> {
-            int server = cluster.processes().size() == 1 ? 0 : cluster.leader();
-            return new TccConnection(cluster.port("seata", server), "action-" + resources.incrementAndGet());
-        });
+        int server = cluster.processes().size() == 1 ? 0 : cluster.leader();
+        var clients = new BlockingClients<>(
+                turn, _ -> new TccConnection(cluster.port("seata", server), "action-" + resources.incrementAndGet()));
         clients.awaitServed(TccConnection::transact);
         return client -> clients.send(client, TccConnection::transact);
     }
