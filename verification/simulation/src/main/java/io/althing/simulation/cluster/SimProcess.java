@@ -182,7 +182,7 @@ public final class SimProcess {
                 meanwhile.add(() -> enter(task, meanwhile));
                 return;
             }
-            boolean isSlow = slowPhase.untilNanos > scheduler.nowNanos();
+            boolean isSlow = slowPhase.untilNanos > Math.max(busyUntilNanos, scheduler.nowNanos());
             long takesNanos = durations.nextLong(isSlow ? SLOW_NANOS : latencyNanos) + 1;
             busyUntilNanos = Math.max(busyUntilNanos, scheduler.nowNanos()) + takesNanos;
             scheduler.after(busyUntilNanos - scheduler.nowNanos(), () -> run(task));
