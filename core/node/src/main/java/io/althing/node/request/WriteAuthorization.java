@@ -8,6 +8,8 @@ import io.althing.store.command.Authorizer;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandCodec;
 import io.althing.store.command.CommandResult;
+import io.althing.store.engine.CacheMiss;
+import io.althing.store.engine.CacheOnly;
 import io.althing.store.memory.MemoryLease;
 import io.althing.store.memory.MemoryPool;
 import java.util.ArrayDeque;
@@ -80,7 +82,7 @@ public final class WriteAuthorization {
     ///     be made
     public void check(List<Command> commands, Runnable propose, Consumer<Outcome<List<CommandResult>>> refuse) {
         String user = userOf(commands.getFirst());
-        boolean isAllowed = refusals(store.get(), commands).isEmpty();
+        boolean isAllowed = isKnownToBeAllowed(commands);
         if (isAllowed && !waiting.containsKey(user)) {
             propose.run();
             return;
@@ -95,6 +97,17 @@ public final class WriteAuthorization {
             decide(user, write, propose);
         } else {
             readBarrier.await(outcome -> decide(user, write, action(outcome, commands, propose, refuse)));
+        }
+    }
+
+    /// Permissions can depend on stored rows. An event loop must not wait for the disk, so it leaves
+    /// such a check to the linearizable read, which ends on a thread that may block.
+    private boolean isKnownToBeAllowed(List<Command> commands) {
+        Supplier<Boolean> check = () -> refusals(store.get(), commands).isEmpty();
+        try {
+            return CacheOnly.isEventLoop() ? CacheOnly.call(check) : check.get();
+        } catch (CacheMiss _) {
+            return false;
         }
     }
 
@@ -159,6 +172,8 @@ public final class WriteAuthorization {
                 refusals.add(new CommandResult.Failed(state.revision(), failure));
             }
             return refusals;
+        } catch (CacheMiss e) {
+            throw e;
         } catch (RuntimeException _) {
             // Let the write pass. Either a snapshot has replaced the store, or a module has a bug that will be
             // reported when the command is applied.

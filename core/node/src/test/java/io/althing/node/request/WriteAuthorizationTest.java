@@ -10,12 +10,18 @@ import io.althing.store.auth.RangePermission;
 import io.althing.store.command.AuthChange;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
+import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
+import io.althing.store.engine.CacheOnly;
 import io.althing.store.engine.MemoryDirectory;
 import io.althing.store.memory.HeapShare;
 import io.althing.store.memory.MemoryPool;
 import io.althing.store.memory.MemoryPools;
+import io.althing.store.module.KeyspaceView;
+import io.althing.store.module.StateMachineModule;
+import io.althing.store.module.StateMachineModules;
+import io.althing.store.module.Workspace;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +34,22 @@ import org.junit.jupiter.api.Test;
 class WriteAuthorizationTest {
     private static final Caller ANN = Caller.of("ann");
 
-    private final Store store = Store.open(new MemoryDirectory().open());
+    /// A module whose permissions depend on rows that are not cached.
+    private record UncachedModule(int number, String name) implements StateMachineModule {
+        @Override
+        public ModuleResponse apply(Command.ModuleRequest request, Workspace keys) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public List<RangePermission> permissions(Command.ModuleRequest request, KeyspaceView keys) {
+            CacheOnly.beforeRead();
+            return permissions(request);
+        }
+    }
+
+    private final Store store =
+            Store.open(new MemoryDirectory().open(), StateMachineModules.of(new UncachedModule(1, "uncached")));
     private final ArrayDeque<Consumer<Outcome<StoreView>>> reads = new ArrayDeque<>();
     private final MemoryPool memory = new MemoryPools().get(HeapShare.WORK);
     private final WriteAuthorization authorization = new WriteAuthorization(() -> store, reads::add, memory);
@@ -103,6 +124,24 @@ class WriteAuthorizationTest {
         endRead();
         put(ANN, "own", 1);
         assertThat(events).containsExactly("proposed root's", "proposed new", "proposed own", "proposed own");
+    }
+
+    @Test
+    void anEventLoopLeavesACheckThatNeedsTheDiskToTheRead() throws InterruptedException {
+        Runnable eventLoop = () -> {
+            CacheOnly.reportEngineReads(() -> events.add("waited for the disk"));
+            for (String name : List.of("own", "other")) {
+                var request = new Command.ModuleRequest(1, List.of(Bytes.utf8(name)), false, Bytes.EMPTY);
+                authorization.check(
+                        List.of(request.onBehalfOf(ANN)), () -> events.add("proposed"), _ -> events.add("refused"));
+            }
+        };
+        Thread.ofPlatform().start(eventLoop).join();
+        assertThat(events).isEmpty();
+
+        endRead();
+        endRead();
+        assertThat(events).containsExactly("proposed", "refused");
     }
 
     @Test

@@ -106,7 +106,7 @@ final class SoakOperator {
         List<String> defects = new ArrayList<>();
         for (int member = 0; member < cluster.size(); member++) {
             try (Stream<String> lines = Files.lines(cluster.log(member))) {
-                lines.filter(line -> line.matches(".*event=(\\w+_defect|apply_failed).*"))
+                lines.filter(line -> line.matches(".*event=(\\w+_defect|apply_failed|event_loop_read).*"))
                         .limit(1)
                         .forEach(defects::add);
             }
