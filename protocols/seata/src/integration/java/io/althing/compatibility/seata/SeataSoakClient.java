@@ -2,6 +2,7 @@ package io.althing.compatibility.seata;
 
 import io.althing.testkit.soak.SoakClient;
 import io.althing.testkit.soak.SoakSession;
+import java.time.Duration;
 import java.util.List;
 import org.apache.seata.core.context.RootContext;
 import org.apache.seata.integration.tx.api.util.ProxyUtil;
@@ -15,15 +16,12 @@ public final class SeataSoakClient implements SoakClient {
 
     /// Runs in the class loader of the client.
     public static final class Program extends ClientProgram {
-        private static RestartProgram.Action action;
-
         @Override
         void run(List<String> arguments, Runnable event) {
-            // The client rejects a second action with the same name, so all sessions share one.
-            if (action == null) {
-                action = ProxyUtil.createProxy(new RestartProgram.RecordingAction());
-            }
-            new SoakSession("seata").rounds(name -> {
+            RestartProgram.Action action = ProxyUtil.createProxy(new RestartProgram.RecordingAction());
+            // One session lasts the whole run, because the client cannot restart within a JVM: if the destroyed client
+            // was reconnecting, it empties the static list of live servers, and the new one fails for a minute.
+            new SoakSession("seata").rounds(Integer.MAX_VALUE, Duration.ofSeconds(2), name -> {
                 try {
                     var transaction = begin();
                     action.prepare(null);
