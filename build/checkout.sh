@@ -33,7 +33,7 @@ commands_of_checkout() {
   test FOLDER ...                            only the tests in these folders, such as features/keys
   test --changed [REVISION]                  only modules that changed since REVISION (default HEAD) and those that use them,
                                              with the analysis
-  test --only CLASS[#METHOD]                 one test class
+  test --only CLASS[#METHOD],...             only these test classes
   test --coverage                            also report which lines the tests execute
   test --verbose                             print the output of Maven and of all tests, instead of writing it to files
   format                                     format the Java code

@@ -85,13 +85,23 @@ record TestSelection(List<String> maven, String leftOut) {
         return new TestSelection(List.of("-Dsurefire.includesFile=" + list, "-am", "-pl", folders(modules)), leftOut);
     }
 
-    /// Selects one test class, or one method of it.
+    /// Selects test classes or methods by their names.
     ///
-    /// @param name `CLASS` or `CLASS#METHOD`, with or without its package
+    /// @param names `CLASS` or `CLASS#METHOD`, with or without its package; commas separate several
     /// @throws IllegalArgumentException if there is no such class
-    static TestSelection ofClass(String name, MavenModules modules, Path checkout) throws IOException {
-        String wanted = name.replaceFirst("#.*", "").replaceFirst(".*\\.", "");
+    static TestSelection ofClass(String names, MavenModules modules, Path checkout) throws IOException {
         List<TestClass> classes = testClasses(modules.all(), checkout);
+        List<MavenModule> owners = Stream.of(names.split(","))
+                .flatMap(name -> ownersOf(name, classes).stream())
+                .distinct()
+                .toList();
+        return new TestSelection(
+                List.of("-Dtest=" + names, "-Dsurefire.failIfNoSpecifiedTests=false", "-am", "-pl", folders(owners)),
+                "all other tests");
+    }
+
+    private static List<MavenModule> ownersOf(String name, List<TestClass> classes) {
+        String wanted = name.replaceFirst("#.*", "").replaceFirst(".*\\.", "");
         List<MavenModule> owners = classes.stream()
                 .filter(each -> each.name().equals(wanted))
                 .map(TestClass::module)
@@ -105,9 +115,7 @@ record TestSelection(List<String> maven, String leftOut) {
             throw new IllegalArgumentException(
                     "unknown test class " + wanted + (similar.isEmpty() ? "" : "; did you mean " + similar + "?"));
         }
-        return new TestSelection(
-                List.of("-Dtest=" + name, "-Dsurefire.failIfNoSpecifiedTests=false", "-am", "-pl", folders(owners)),
-                "all other tests");
+        return owners;
     }
 
     /// Selects all tests of these modules, and builds no other module.

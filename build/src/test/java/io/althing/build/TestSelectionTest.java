@@ -77,6 +77,16 @@ class TestSelectionTest {
     }
 
     @Test
+    void severalClassesRunInOneBuildAndEachMustExist() throws IOException {
+        assertThat(TestSelection.ofClass("QuorumTest,ConfigTest", mavenModules, root)
+                        .maven())
+                .contains("-Dtest=QuorumTest,ConfigTest")
+                .containsSequence("-pl", "raft,server");
+        assertThatThrownBy(() -> TestSelection.ofClass("QuorumTest,Paxos", mavenModules, root))
+                .hasMessage("unknown test class Paxos");
+    }
+
+    @Test
     void anUnknownClassIsRefusedWithSimilarNames() {
         assertThatThrownBy(() -> TestSelection.ofClass("quorum", mavenModules, root))
                 .hasMessage("unknown test class quorum; did you mean QuorumTest?");

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 
 /// One attempt to run a part. It is stored as a line with these fields, separated by ` | `.
 ///
-/// @param code a hash of the commit's files without the docs and the evidence
+/// @param code a hash of the commit's files without the docs, tools, judges and tests
 /// @param note why the part has not run, or the cause that a person has found for its failure
 record EvidenceRecord(
         String part,

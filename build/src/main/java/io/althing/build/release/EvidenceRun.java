@@ -36,6 +36,12 @@ public final class EvidenceRun {
     /// The exit codes after SIGHUP, SIGINT and SIGTERM. A part can get the signal before this process.
     private static final Set<Integer> INTERRUPTED = Set.of(129, 130, 143);
 
+    /// The paths of docs, tools, judges and tests. The correction of one judge says nothing about the
+    /// results of the others, so these files are left out of the hash.
+    private static final String NOT_RELEASED_CODE =
+            "(.*\\.md|(docs|build|\\.ci|\\.github)/.*|verification/(?!testkit/).*"
+                    + "|.*/src/(test|integration|acceptance|simulation)/.*)";
+
     private final Path checkout;
     private final Path folder;
     private final Programs programs;
@@ -70,7 +76,7 @@ public final class EvidenceRun {
         var digest = Packer.digest("SHA-256");
         programs.output("git", "-C", repository, "-c", "core.quotePath=true", "ls-tree", "-r", revision)
                 .lines()
-                .filter(line -> !line.matches(".*\t(docs/.*|verification/evidence/.*|.*\\.md)"))
+                .filter(line -> !line.matches(".*\t" + NOT_RELEASED_CODE))
                 .forEach(line -> digest.update(line.getBytes(UTF_8)));
         return HexFormat.of().formatHex(digest.digest(), 0, 8);
     }

@@ -59,7 +59,7 @@ class EvidenceRunTest {
                 .contains("Kept.", shell("git rev-parse --short=12 HEAD"), "| a | 2 passed | 1,500 seeds |");
 
         replace(EvidencePlan.FILE, "800", "900");
-        commit("touch README.md docs/picture.svg");
+        commit("mkdir -p a/src/test; touch README.md docs/picture.svg a/src/test/ATest.java verification/Judge.java");
         assertThat(evidence("")).contains("1,600 seeds").doesNotContain("Running a/1");
 
         commit("touch Code.java");
