@@ -227,7 +227,7 @@ public record SignedTokens(Supplier<AuthState> auth, Supplier<ClusterTime> clock
                 throw StatusResponses.unauthorized(
                         "the token is from before authentication was enabled: get a new one");
             }
-        } else if (!auth.get().knows(claims.caller())) {
+        } else if (!auth.get().knows(claims.caller()) || predatesPassword(claims)) {
             throw StatusResponses.unauthorized(
                     "the token is revoked: its user was deleted or has a new password, or its login has ended");
         } else if (!hasSameTeam(claims.all())) {
@@ -249,6 +249,15 @@ public record SignedTokens(Supplier<AuthState> auth, Supplier<ClusterTime> clock
                 throw StatusResponses.unauthorized("the token is revoked: its " + type.kind() + " was deleted");
             }
         });
+    }
+
+    /// The service account tokens of version 1.0 name no password. They are older than any password of
+    /// feature level 2, whose generation differs from its revision. A pod's token ends with the pod.
+    private boolean predatesPassword(TokenClaims claims) {
+        return claims.caller().proof().generation() == LoginProof.ANY
+                && !claims.all().path(ACCOUNT).has("pod")
+                && auth.get().user(claims.issuer()) instanceof User user
+                && user.identity().generation() != user.passwordRevision();
     }
 
     /// Computes the signature. Its key differs from the key for login tokens, so that neither kind
