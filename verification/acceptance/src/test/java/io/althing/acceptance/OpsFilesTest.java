@@ -218,14 +218,14 @@ class OpsFilesTest {
     }
 
     /// Runs the unit's command with a Java that prints its arguments.
-    private String startUnit(String javaVersion) throws IOException {
+    private String startUnit(String javaVersion, String cache) throws IOException {
         Path home = directory.resolve(javaVersion);
         Path bin = Files.createDirectories(home.resolve("bin"));
         Files.copy(ROOT.resolve("althing"), bin.resolve("althing"), StandardCopyOption.COPY_ATTRIBUTES);
         Files.copy(ROOT.resolve("programs/server/src/main/launch/default-heap.sh"), home.resolve("default-heap.sh"));
         Files.createSymbolicLink(bin.resolve("java"), Path.of("/bin/echo"));
         Files.writeString(home.resolve("release"), "JAVA_VERSION=\"" + javaVersion + "\"\n");
-        for (String file : List.of("PLATFORM", "althing.jar", "althing.aot")) {
+        for (String file : List.of("PLATFORM", "althing.jar", cache)) {
             Files.writeString(home.resolve(file), "any\n");
         }
         String command = after(line(Files.readString(OPS.resolve("systemd/althing.service")), "ExecStart="), "=");
@@ -240,8 +240,16 @@ class OpsFilesTest {
 
     @Test
     void theUnitPassesItsVariablesOnAndExplainsAnOldJava() throws IOException {
-        assertThat(startUnit("25")).contains("-Xmx2g -Da -Db", "althing.aot", "althing.jar serve --data-dir");
-        assertThat(startUnit("17")).contains("is not a JRE 25");
+        assertThat(startUnit("25", "althing.aot"))
+                .contains("-Xmx2g -Da -Db", "althing.aot", "althing.jar serve --data-dir");
+        assertThat(startUnit("17", "althing.aot")).contains("is not a JRE 25");
+    }
+
+    @Test
+    void theFirstStartOfANewVersionDoesNotWaitForItsCache() throws IOException {
+        assertThat(startUnit("25", "other.aot"))
+                .contains("serve --version", "althing.jar serve --data-dir")
+                .doesNotContain("Preparing");
     }
 
     @Test

@@ -140,6 +140,6 @@ public final class FeatureGate {
                 ? null
                 : "the cluster of member " + options.self() + " (" + options.name() + ") uses feature level "
                         + featureLevel + ", and this program, or its --feature-level-max, goes to "
-                        + options.featureLevelMax() + " only: run a version that the others run";
+                        + options.featureLevelMax() + " only: run the others' version, without that flag";
     }
 }

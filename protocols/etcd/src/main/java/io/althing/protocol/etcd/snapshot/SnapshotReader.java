@@ -86,7 +86,14 @@ public final class SnapshotReader {
             Path path, StoreImporter target, RestoreOptions restoreOptions, byte[] configuration, ReadProgress progress)
             throws IOException {
         try (var file = BoltFile.open(path)) {
-            return new SnapshotReader(path, file, target, progress).read(restoreOptions, configuration);
+            var reader = new SnapshotReader(path, file, target, progress);
+            try {
+                return reader.read(restoreOptions, configuration);
+            } catch (SnapshotException e) {
+                throw reader.featureLevel() > FeatureLevel.NEWEST
+                        ? new SnapshotException(path + " is from a newer Althing: restore it with that version")
+                        : e;
+            }
         } catch (InvalidProtocolBufferException e) {
             throw new SnapshotException(path + " is damaged: " + e.getMessage());
         }

@@ -368,6 +368,21 @@ class SnapshotReaderTest {
     }
 
     @Test
+    void theUnknownRecordsOfANewerVersionAreNotCalledDamaged() throws IOException {
+        Path file = root.resolve("newer");
+        try (var out = BoltWriter.create(file, 4096)) {
+            out.bucket(BucketNames.KEY);
+            out.put(new byte[] {1}, new byte[] {1});
+            out.bucket(BucketNames.META);
+            out.put(BucketNames.ALTHING_FEATURE_LEVEL, new byte[] {0, 0, 0, 0, 0, 0, 0, FeatureLevel.NEWEST + 1});
+            out.finish();
+        }
+
+        assertThatThrownBy(() -> read(file))
+                .hasMessageEndingWith("is from a newer Althing: restore it with that version");
+    }
+
+    @Test
     void inconsistentRecordsAreRefused() throws IOException {
         byte[] at = new RevisionKey(5, 0, false).encode();
         var record = io.etcd.jetcd.api.KeyValue.newBuilder().setKey(ByteStrings.toByteString(Bytes.utf8("a")));
