@@ -71,7 +71,17 @@ final class ApolloWireClient implements CallSequences.Client {
         });
     }
 
+    /// Sends Apollo one write at a time, because its database H2 can give concurrent inserts the same id.
     private Map<String, Object> send(String method, String url, String body) {
+        if (token.isEmpty() || method.equals("GET")) {
+            return sendNow(method, url, body);
+        }
+        synchronized (ApolloWireClient.class) {
+            return sendNow(method, url, body);
+        }
+    }
+
+    private Map<String, Object> sendNow(String method, String url, String body) {
         return HttpResults.send(
                 method,
                 url.replace("$CASE", application).replace("$BRANCH", branch),
@@ -113,11 +123,17 @@ final class ApolloWireClient implements CallSequences.Client {
     /// release, because Apollo processes releases in the background, but in order.
     private Map<String, Object> poll() {
         Step marker = ApolloCalls.RELEASE_MARKER;
-        send(marker.method(), portalUrl + "/openapi/v1" + marker.target(), marker.body());
+        requireSuccess(send(marker.method(), portalUrl + "/openapi/v1" + marker.target(), marker.body()));
         poll("always");
         var result = poll("always", "application", "settings.yml", application + "-common");
         knownIds.put("always", notifiedIds.get("always"));
         return result;
+    }
+
+    private void requireSuccess(Map<String, Object> result) {
+        assertThat(result)
+                .as("the response of %s", token.isEmpty() ? "Althing" : "Apollo")
+                .containsEntry("status", 200);
     }
 
     private Map<String, Object> poll(String... namespaces) {
@@ -129,6 +145,7 @@ final class ApolloWireClient implements CallSequences.Client {
                 configUrl + "/notifications/v2?appId=$CASE&cluster=east&notifications="
                         + URLEncoder.encode(HttpResults.json(known), UTF_8),
                 "");
+        requireSuccess(result);
         Map<String, Object> byName = new TreeMap<>();
         for (Object each : (List<?>) result.get("body")) {
             String name = HttpResults.at(each, "/namespaceName");

@@ -57,6 +57,7 @@ public final class ApolloServer {
         for (int i = 0; i < jars.size(); i++) {
             String database = i == 2 ? "apolloportaldb" : "apolloconfigdb";
             List<String> options = List.of(
+                    "-XX:TieredStopAtLevel=1",
                     "-Dh2.bindAddress=127.0.0.1",
                     "-Dspring.datasource.url=jdbc:h2:" + folder.resolve(database) + ";AUTO_SERVER=TRUE;MODE=MySQL"
                             + ";IGNORECASE=TRUE;BUILTIN_ALIAS_OVERRIDE=TRUE;DATABASE_TO_UPPER=FALSE",
