@@ -243,9 +243,21 @@ public final class FieldManager {
             done = done.thenCompose(_ -> resource.convert(both, other.type()))
                     .thenAccept(converted -> others.put(
                             other.type().apiVersion(),
-                            FieldChanges.between(converted.get(0), converted.get(1), other.schema(), ignoredFields())));
+                            FieldChanges.between(
+                                    converted.get(0),
+                                    withMapsOf(object, converted.get(1)),
+                                    other.schema(),
+                                    ignoredFields())));
         }
         return done.thenApply(_ -> apiVersion -> others.getOrDefault(apiVersion, here));
+    }
+
+    /// A conversion drops empty labels and annotations, although an apply can take their ownership.
+    private static ObjectNode withMapsOf(ObjectNode object, ObjectNode converted) {
+        Stream.of("/metadata/labels", "/metadata/annotations")
+                .filter(path -> object.at(path).isObject())
+                .forEach(converted::withObject);
+        return converted;
     }
 
     /// Returns the fields of the manager's previous apply as paths in the version of the request.
