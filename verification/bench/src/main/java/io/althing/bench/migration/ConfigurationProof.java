@@ -214,14 +214,10 @@ final class ConfigurationProof {
     }
 
     private static Migration migration(Althing althing) {
-        return althing
-                .migrations()
+        var all = althing.migrations()
                 .list(ListMigrationsRequest.getDefaultInstance())
-                .await()
-                .getMigrationsList()
-                .stream()
-                .findFirst()
-                .orElse(Migration.getDefaultInstance());
+                .await();
+        return all.getMigrationsCount() == 0 ? Migration.getDefaultInstance() : all.getMigrations(0);
     }
 
     /// Starts a follower, and waits until it has taken over.

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /// Runs many seeds on several threads. Each thread loads its own copy of the classes, so the runs
@@ -17,29 +18,28 @@ public record ParallelRunner(PatchCompiler patchCompiler, int threads) {
     /// Runs `count` consecutive seeds, beginning with `from`, and returns their totals.
     ///
     /// @param progress receives the totals so far, about every five seconds
-    RunStatistics.Totals run(long from, long count, Consumer<RunStatistics.Totals> progress) {
-        RunStatistics runStatistics = new RunStatistics();
+    RunStatistics run(long from, long count, Consumer<RunStatistics> progress) {
+        var totals = new AtomicReference<>(RunStatistics.NONE);
         AtomicLong next = new AtomicLong(from);
         List<Thread> workers = new ArrayList<>();
         for (int i = 0; i < threads; i++) {
-            SimulationRunner simulationRunner = patchCompiler.runner(i);
-            workers.add(Thread.ofPlatform()
-                    .name("worker-" + i)
-                    .start(() -> work(simulationRunner, next, from + count, runStatistics)));
+            SimulationRunner runner = patchCompiler.runner(i);
+            workers.add(Thread.ofPlatform().name("worker-" + i).start(() -> work(runner, next, from + count, totals)));
         }
         for (Thread worker : workers) {
             while (!hasEndedSoon(worker)) {
-                progress.accept(runStatistics.sum());
+                progress.accept(totals.get());
             }
         }
-        return runStatistics.sum();
+        return totals.get();
     }
 
     private static void work(
-            SimulationRunner simulationRunner, AtomicLong next, long end, RunStatistics runStatistics) {
+            SimulationRunner runner, AtomicLong next, long end, AtomicReference<RunStatistics> totals) {
         for (long seed = next.getAndIncrement(); seed < end; seed = next.getAndIncrement()) {
-            SimulationResult simulationResult = simulationRunner.run(simulationRunner.script(seed), TraceListener.NONE);
-            runStatistics.add(seed, simulationResult);
+            SimulationResult simulationResult = runner.run(runner.script(seed), TraceListener.NONE);
+            long done = seed;
+            totals.updateAndGet(sum -> sum.plus(done, simulationResult));
         }
     }
 

@@ -4,65 +4,49 @@ import io.althing.simulation.run.SimulationResult;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Adds up the results of many runs. Thread-safe.
-final class RunStatistics {
-    private final SortedMap<Long, SimulationResult> failures = new TreeMap<>();
-    private final SortedMap<String, Long> faults = new TreeMap<>();
-    private final SortedMap<String, Long> marks = new TreeMap<>();
-    private long seeds;
-    private long simulatedNanos;
-    private long events;
-    private long operations;
-    private long checks;
-    private long lostUpdates;
-    private long undecided;
+/// The totals of many runs.
+///
+/// @param marks how often each rare state was reached, by name; states that were never reached are
+///     absent
+record RunStatistics(
+        long seeds,
+        SortedMap<Long, SimulationResult> failures,
+        long simulatedNanos,
+        long events,
+        long operations,
+        long checks,
+        long lostUpdates,
+        long undecided,
+        SortedMap<String, Long> faults,
+        SortedMap<String, Long> marks) {
+    static final RunStatistics NONE =
+            new RunStatistics(0, new TreeMap<>(), 0, 0, 0, 0, 0, 0, new TreeMap<>(), new TreeMap<>());
 
-    synchronized void add(long seed, SimulationResult simulationResult) {
-        seeds++;
-        simulatedNanos += simulationResult.simulatedNanos();
-        events += simulationResult.events();
-        operations += simulationResult.operations();
-        checks += simulationResult.checks();
-        lostUpdates += simulationResult.lostUpdates();
-        undecided += simulationResult.undecided();
-        simulationResult.faults().forEach((name, count) -> faults.merge(name, count, Long::sum));
-        simulationResult.marks().forEach((name, count) -> marks.merge(name, count, Long::sum));
-        if (!simulationResult.isGood()) {
-            failures.put(seed, simulationResult);
+    RunStatistics plus(long seed, SimulationResult run) {
+        var failed = new TreeMap<>(failures);
+        if (!run.isGood()) {
+            failed.put(seed, run);
         }
+        return new RunStatistics(
+                seeds + 1,
+                failed,
+                simulatedNanos + run.simulatedNanos(),
+                events + run.events(),
+                operations + run.operations(),
+                checks + run.checks(),
+                lostUpdates + run.lostUpdates(),
+                undecided + run.undecided(),
+                sum(faults, run.faults()),
+                sum(marks, run.marks()));
     }
 
-    synchronized Totals sum() {
-        return new Totals(
-                seeds,
-                new TreeMap<>(failures),
-                simulatedNanos,
-                events,
-                operations,
-                checks,
-                lostUpdates,
-                undecided,
-                new TreeMap<>(faults),
-                new TreeMap<>(marks));
+    private static SortedMap<String, Long> sum(SortedMap<String, Long> first, SortedMap<String, Long> second) {
+        var sum = new TreeMap<>(first);
+        second.forEach((name, count) -> sum.merge(name, count, Long::sum));
+        return sum;
     }
 
-    /// A snapshot of the totals of all runs so far.
-    ///
-    /// @param marks how often each rare state was reached, by name; states that were never reached
-    ///     are absent
-    record Totals(
-            long seeds,
-            SortedMap<Long, SimulationResult> failures,
-            long simulatedNanos,
-            long events,
-            long operations,
-            long checks,
-            long lostUpdates,
-            long undecided,
-            SortedMap<String, Long> faults,
-            SortedMap<String, Long> marks) {
-        double simulatedHours() {
-            return simulatedNanos / 3.6e12;
-        }
+    double simulatedHours() {
+        return simulatedNanos / 3.6e12;
     }
 }

@@ -122,7 +122,7 @@ public record SimulationCommand(PrintStream out, Function<Path, PatchCompiler> c
     private int runMany(SimulationOptions simulationOptions) throws IOException {
         PatchCompiler patchCompiler = compilers.apply(simulationOptions.sources);
         long startNanos = System.nanoTime();
-        RunStatistics.Totals totals = new ParallelRunner(patchCompiler, simulationOptions.threads)
+        RunStatistics totals = new ParallelRunner(patchCompiler, simulationOptions.threads)
                 .run(
                         simulationOptions.from,
                         simulationOptions.seeds,
@@ -148,7 +148,7 @@ public record SimulationCommand(PrintStream out, Function<Path, PatchCompiler> c
         return isWell ? 0 : FAILED;
     }
 
-    private void progress(RunStatistics.Totals totals, long seeds, long startNanos) {
+    private void progress(RunStatistics totals, long seeds, long startNanos) {
         long seconds = (System.nanoTime() - startNanos) / 1_000_000_000;
         out.printf(
                 Locale.ROOT,
@@ -160,7 +160,7 @@ public record SimulationCommand(PrintStream out, Function<Path, PatchCompiler> c
                 totals.failures().size());
     }
 
-    private void printTotals(RunStatistics.Totals totals, double seconds) {
+    private void printTotals(RunStatistics totals, double seconds) {
         out.printf(
                 Locale.ROOT,
                 "%,d seeds, %d failed; %.1f seeds/s; %.1f simulated hours, %,d operations, %,d checks%n",
@@ -178,7 +178,7 @@ public record SimulationCommand(PrintStream out, Function<Path, PatchCompiler> c
                 totals.lostUpdates());
     }
 
-    private void printSummary(PatchCompiler patchCompiler, RunStatistics.Totals totals) {
+    private void printSummary(PatchCompiler patchCompiler, RunStatistics totals) {
         out.println("injected faults: " + words(totals.faults()));
         long marks = PatchFile.of(Patch.Kind.MARK).size();
         out.println("rare states reached: " + totals.marks().size() + " of " + marks);

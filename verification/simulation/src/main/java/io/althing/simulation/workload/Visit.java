@@ -85,6 +85,14 @@ public final class Visit {
         return query.apply(newest.member().store().keys(module));
     }
 
+    /// Moves the leadership to another member, and waits until that member leads.
+    public void changeLeader() {
+        SimMember old = cluster.leader().orElseThrow();
+        SimMember next = cluster.member((int) old.id.value() % cluster.size() + 1);
+        old.attempt(() -> old.member().control().transferLeadership(next.id));
+        scheduler.run(9 * SECOND, () -> {}, () -> next.equals(cluster.leader().orElse(old)));
+    }
+
     /// Applies a command, and returns its result.
     public CommandResult write(Command command) {
         return send(command, command);

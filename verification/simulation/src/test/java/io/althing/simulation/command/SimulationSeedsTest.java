@@ -48,13 +48,12 @@ class SimulationSeedsTest {
 
     @Test
     void manySeedsPass() {
-        RunStatistics runStatistics = new RunStatistics();
+        RunStatistics totals = RunStatistics.NONE;
         for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS + SPARE_SEEDS; seed++) {
-            if (seed < FIRST_SEED + SEEDS || schedulesAMissingFault(seed, runStatistics.sum())) {
-                runStatistics.add(seed, simulationRunner.run(simulationRunner.script(seed), TraceListener.NONE));
+            if (seed < FIRST_SEED + SEEDS || schedulesAMissingFault(seed, totals)) {
+                totals = totals.plus(seed, simulationRunner.run(simulationRunner.script(seed), TraceListener.NONE));
             }
         }
-        RunStatistics.Totals totals = runStatistics.sum();
 
         totals.failures()
                 .forEach((seed, simulationResult) -> assertThat(simulationResult.failure())
@@ -71,7 +70,7 @@ class SimulationSeedsTest {
     }
 
     /// Whether a scheduled fault is injected depends on timing, which each new controller shifts.
-    private static boolean schedulesAMissingFault(long seed, RunStatistics.Totals totals) {
+    private static boolean schedulesAMissingFault(long seed, RunStatistics totals) {
         return SimulationScript.draw(seed).scheduledFaults().stream()
                 .anyMatch(fault ->
                         !totals.faults().containsKey(fault.simFaultKind().name()));

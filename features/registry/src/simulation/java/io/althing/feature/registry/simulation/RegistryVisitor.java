@@ -19,6 +19,19 @@ import java.util.TreeMap;
 /// Registers a new service on a shared node, as the SDK and Nacos' clients do, and abandons it.
 final class RegistryVisitor implements Visitor {
 
+    /// The limit of the table `epochs`, which gets a row for each leader that changes the registry.
+    private static final int EPOCHS_MAX = 256;
+
+    @Override
+    public void fillLimitedTables(Visit visit) {
+        for (int i = 0; i < EPOCHS_MAX; i++) {
+            visit.changeLeader();
+            visit.write(
+                    RegistryModule.MACHINE,
+                    RegistryRequest.of(new RegistryOperation.PutNode(Node.shared("node-" + i), RegistryOperation.ANY)));
+        }
+    }
+
     @Override
     public void visit(Visit visit) {
 
