@@ -329,12 +329,14 @@ public final class Chaos implements AutoCloseable {
         availabilityProbe.close();
         chaosCluster.members().forEach(MemberProcess::killForGood);
         try {
-            if (isBroken) {
-                for (MemberProcess memberProcess : chaosCluster.members()) {
-                    keepData(memberProcess);
+            // The disks must be unmounted even if their data cannot be read.
+            try (chaosCluster) {
+                if (isBroken) {
+                    for (MemberProcess memberProcess : chaosCluster.members()) {
+                        keepData(memberProcess);
+                    }
                 }
             }
-            chaosCluster.close();
             if (!isBroken) {
                 FileTrees.delete(root);
             }
