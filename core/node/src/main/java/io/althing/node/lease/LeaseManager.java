@@ -12,7 +12,6 @@ import io.althing.store.StoreView;
 import io.althing.store.command.Command;
 import io.althing.store.command.GrantedLease;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -80,12 +79,16 @@ public final class LeaseManager {
     private long expiryNanos;
     private long lastExpiryNanos;
 
+    /// @param incarnation a random number at which the ids of requests begin, because the reply to a
+    ///     request from before a restart can still arrive
     public LeaseManager(
             Environment environment,
             Dependencies dependencies,
             Supplier<StoreView> store,
             long electionTimeoutNanos,
-            long timeoutNanos) {
+            long timeoutNanos,
+            long incarnation) {
+        this.lastRequestId = incarnation;
         this.environment = environment;
         this.dependencies = dependencies;
         this.store = store;
@@ -339,14 +342,10 @@ public final class LeaseManager {
             switch (outcome) {
                 case Outcome.Unavailable<PeerMessage> failure -> reply.accept(failure.retyped());
                 case Outcome.Answered<PeerMessage>(var answer) -> {
-                    @Nullable
-                    T value = type.isInstance(answer)
-                            ? replyReader.apply(type.cast(answer)).orElse(null)
-                            : null;
-                    reply.accept(
-                            value == null
-                                    ? new Outcome.Unavailable<>(Reason.LEADER_CHANGED, true)
-                                    : new Outcome.Answered<>(value));
+                    Optional<T> value =
+                            type.isInstance(answer) ? replyReader.apply(type.cast(answer)) : Optional.empty();
+                    reply.accept(value.<Outcome<T>>map(Outcome.Answered::new)
+                            .orElseGet(() -> new Outcome.Unavailable<>(Reason.LEADER_CHANGED, true)));
                 }
             }
         };
@@ -410,9 +409,7 @@ public final class LeaseManager {
 
     /// Fails all waiting requests, because the member is stopping.
     public void stop() {
-        for (Map.Entry<Long, Waiting> entry : waiting.entrySet()) {
-            entry.getValue().reply.accept(new Outcome.Unavailable<>(Reason.STOPPED, false));
-        }
+        waiting.values().forEach(request -> request.reply.accept(new Outcome.Unavailable<>(Reason.STOPPED, false)));
         waiting.clear();
     }
 

@@ -120,7 +120,8 @@ final class MemberComponents {
                 new LeaseDependencies(member, core, environment.peerNetwork()),
                 this::store,
                 options.consensus().electionTimeout().toNanos(),
-                options.requestTimeoutNanos());
+                options.requestTimeoutNanos(),
+                incarnation);
         StoreFlusher storeFlusher = new StoreFlusher(
                 environment, journal, journalWriter, this::store, core::postInput, logRetention, options);
         this.clusterMembership = newClusterMembership(directory);

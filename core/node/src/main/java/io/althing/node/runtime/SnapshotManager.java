@@ -84,7 +84,8 @@ final class SnapshotManager {
                 options.snapshots().bytesPerSecond(),
                 this::sendMessage,
                 this::sent);
-        this.delegation = new SnapshotDelegation(environment.peerNetwork()::send, new DelegationListener());
+        this.delegation =
+                new SnapshotDelegation(incarnation, environment.peerNetwork()::send, new DelegationListener());
         this.receiver = new SnapshotReceiver(
                 environment.engines()::stage,
                 bytes -> environment.condition().disk().whyNoSpaceForCopy.apply(bytes),

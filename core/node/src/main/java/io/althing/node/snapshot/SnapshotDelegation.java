@@ -45,7 +45,8 @@ public final class SnapshotDelegation {
     private final TreeMap<MemberId, AcceptedTransfer> accepted = new TreeMap<>();
     private long lastId;
 
-    public SnapshotDelegation(SnapshotSender.MessageSender messageSender, Progress progress) {
+    public SnapshotDelegation(long firstId, SnapshotSender.MessageSender messageSender, Progress progress) {
+        this.lastId = firstId;
         this.messageSender = messageSender;
         this.progress = progress;
     }

@@ -6,6 +6,7 @@ import io.althing.journal.Journal;
 import io.althing.journal.JournalOptions;
 import io.althing.journal.disk.LocalDisk;
 import io.althing.node.Outcome;
+import io.althing.node.environment.PeerMessage;
 import io.althing.node.recovery.StartupRecovery;
 import io.althing.node.runtime.VirtualCluster.Pending;
 import io.althing.raft.membership.MemberId;
@@ -213,6 +214,34 @@ class RunningMemberTest {
         Pending<Long> renewed = new Pending<>();
         cluster.member(cluster.follower(leader)).keepAlive(9, renewed::set);
         assertThat(cluster.await(renewed)).isEqualTo(new Outcome.Answered<>(5L));
+    }
+
+    @Test
+    void aLateReplyFromBeforeARestartDoesNotConfirmAnotherRenewal() {
+        VirtualCluster cluster = new VirtualCluster(root, 49, 3, 1000);
+        VirtualEnvironment environment = cluster.virtualEnvironment;
+        MemberId leader = cluster.awaitLeader();
+        MemberId follower = cluster.follower(leader);
+        write(cluster, leader, Command.GrantLease.ofSeconds(9, 5));
+        List<PeerMessage> replies = new ArrayList<>();
+        environment.observer = message -> {
+            if (message instanceof PeerMessage.KeepAliveReply) {
+                replies.add(message);
+            }
+        };
+        cluster.member(follower).keepAlive(9, _ -> {});
+        environment.run(VirtualCluster.SECOND, () -> !replies.isEmpty());
+        cluster.crash(follower);
+        cluster.start(follower);
+        cluster.put(follower, "k", "v");
+
+        environment.isolate(follower, true);
+        Pending<Long> ofAbsentLease = new Pending<>();
+        cluster.member(follower).keepAlive(10, ofAbsentLease::set);
+        environment.run(VirtualCluster.SECOND / 100, () -> false);
+        environment.deliver(leader, follower, replies.getFirst());
+
+        assertThat(cluster.await(ofAbsentLease)).isInstanceOf(Outcome.Unavailable.class);
     }
 
     private static Command putAs(String user, String key) {

@@ -47,6 +47,9 @@ final class VirtualEnvironment {
     /// The time that a link needs for each byte of entries and batches.
     long nanosPerByte;
 
+    /// Sees each message that a member sends.
+    Consumer<PeerMessage> observer = _ -> {};
+
     VirtualEnvironment(long seed) {
         random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
     }
@@ -82,6 +85,11 @@ final class VirtualEnvironment {
                 throw new UnsupportedOperationException("virtual members only crash");
             }
         };
+    }
+
+    /// Delivers a message now, even to an isolated member.
+    void deliver(MemberId from, MemberId to, PeerMessage message) {
+        virtualNetworks.get(to).events.received(from, message);
     }
 
     private void add(long delayNanos, MemberRun memberRun, Runnable action) {
@@ -166,6 +174,7 @@ final class VirtualEnvironment {
 
         @Override
         public void send(MemberId to, PeerMessage message) {
+            observer.accept(message);
             VirtualNetwork target = virtualNetworks.get(to);
             if (isIsolated || memberRun.hasEnded || target == null || target.isIsolated || target.memberRun.hasEnded) {
                 return;

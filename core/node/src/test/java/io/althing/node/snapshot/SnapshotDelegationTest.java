@@ -22,7 +22,7 @@ class SnapshotDelegationTest {
     private final List<PeerMessage> sent = new ArrayList<>();
     private final List<String> reported = new ArrayList<>();
     private final SnapshotDelegation delegation =
-            new SnapshotDelegation((to, message) -> sent.add(message), new SnapshotDelegation.Progress() {
+            new SnapshotDelegation(0, (to, message) -> sent.add(message), new SnapshotDelegation.Progress() {
                 @Override
                 public void onSnapshotIndex(MemberId to, long index) {
                     reported.add(to + " at " + index);
