@@ -152,12 +152,13 @@ public record SimulationCommand(PrintStream out, Function<Path, PatchCompiler> c
         long seconds = (System.nanoTime() - startNanos) / 1_000_000_000;
         out.printf(
                 Locale.ROOT,
-                "%d:%02d, %,d of %,d seeds done, %d failed%n",
+                "%d:%02d, %,d of %,d seeds done, %d failed %s%n",
                 seconds / 60,
                 seconds % 60,
                 totals.seeds(),
                 seeds,
-                totals.failures().size());
+                totals.failures().size(),
+                totals.failures().keySet().stream().limit(FAILURES_SHOWN_MAX).toList());
     }
 
     private void printTotals(RunStatistics totals, double seconds) {

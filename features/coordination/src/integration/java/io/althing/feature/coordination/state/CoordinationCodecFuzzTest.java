@@ -44,9 +44,12 @@ class CoordinationCodecFuzzTest {
     /// what outlives sessions.
     private static void carryOut(Command.ModuleRequest moduleRequest) {
         var store = Store.open(new MemoryDirectory().open(), Features.stateMachines());
+        // No member proposes a request before the cluster has its feature level.
+        store.apply(
+                1, 1, List.of(new Command.RaiseFeatureLevel(CoordinationModule.MACHINE.featureLevel(moduleRequest))));
         var commandResults = store.apply(
                 1,
-                1,
+                2,
                 List.of(Command.GrantLease.ofSeconds(1, 10), moduleRequest, moduleRequest, new Command.RevokeLease(1)));
         store.publish();
         assertThat(commandResults.get(1)).isInstanceOf(CommandResult.ModuleResult.class);

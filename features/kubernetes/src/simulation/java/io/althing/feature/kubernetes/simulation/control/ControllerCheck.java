@@ -46,6 +46,9 @@ final class ControllerCheck {
     /// The revision at which the deletion of each object began, by `uid`.
     private final Map<String, Long> marked = new HashMap<>();
 
+    /// The `uid`s of an object and of each direct or indirect owner that has ever waited for it.
+    private final Set<List<String>> awaited = new HashSet<>();
+
     private long revision;
 
     ControllerCheck(HistoryRecorder history, LeaderTerms terms, Set<String> deletedByUsers) {
@@ -89,6 +92,9 @@ final class ControllerCheck {
         }
         if (current != null) {
             byUid.put(Metadata.uid(current), key);
+        }
+        if (current != null && Metadata.finalizers(current).contains(FOREGROUND)) {
+            objects.values().forEach(each -> recordWaitingOwners(Metadata.uid(each), each, new HashSet<>()));
         }
         if (old == null && current != null) {
             created(key, current);
@@ -201,9 +207,11 @@ final class ControllerCheck {
             // Exempt dependents that changed after the deletion began. They can appear between the collector's
             // decision and its write.
             boolean isEarlier = Metadata.revision(dependent) < marked.getOrDefault(Metadata.uid(object), 0L);
-            // In a cycle of owners that all wait for each other, one of them must go first.
+            // In a cycle of owners that all wait for each other, one of them must go first. The collector can
+            // release several of them at once, so the cycle may be broken by the time of this write.
             boolean mustWait = finalizers.contains("orphan")
-                    || finalizers.contains(FOREGROUND) && !isAwaited(object, dependent, new HashSet<>());
+                    || finalizers.contains(FOREGROUND)
+                            && !awaited.contains(List.of(Metadata.uid(object), Metadata.uid(dependent)));
             require(
                     !isEarlier || !mustWait,
                     key,
@@ -211,14 +219,16 @@ final class ControllerCheck {
         }
     }
 
-    /// Returns whether a chain of owners leads from `object` to `waiting`, and each of these owners
-    /// is being deleted in the foreground.
-    private boolean isAwaited(ObjectNode object, ObjectNode waiting, Set<ObjectKey> visited) {
-        return ObjectJson.stream(Metadata.ownerReferences(object))
+    /// Follows all chains of owners that are being deleted in the foreground.
+    private void recordWaitingOwners(String uid, ObjectNode object, Set<ObjectKey> visited) {
+        ObjectJson.stream(Metadata.ownerReferences(object))
                 .map(reference -> byUid.get(reference.path("uid").asText()))
                 .filter(key -> key != null && visited.add(key))
                 .map(key -> Objects.requireNonNull(objects.get(key)))
                 .filter(owner -> Metadata.finalizers(owner).contains(FOREGROUND))
-                .anyMatch(owner -> owner.equals(waiting) || isAwaited(owner, waiting, visited));
+                .forEach(owner -> {
+                    awaited.add(List.of(uid, Metadata.uid(owner)));
+                    recordWaitingOwners(uid, owner, visited);
+                });
     }
 }
