@@ -2,6 +2,7 @@ package io.althing.node.lease;
 
 import io.althing.node.LeaderInfo;
 import io.althing.node.Member.LeaseLife;
+import io.althing.node.MemberOptions;
 import io.althing.node.Outcome;
 import io.althing.node.Outcome.Reason;
 import io.althing.node.environment.Cancellable;
@@ -85,15 +86,14 @@ public final class LeaseManager {
             Environment environment,
             Dependencies dependencies,
             Supplier<StoreView> store,
-            long electionTimeoutNanos,
-            long timeoutNanos,
+            MemberOptions options,
             long incarnation) {
         this.lastRequestId = incarnation;
         this.environment = environment;
         this.dependencies = dependencies;
         this.store = store;
-        this.timeoutNanos = timeoutNanos;
-        this.timers = new LeaseTimers(electionTimeoutNanos);
+        this.timeoutNanos = options.requestTimeoutNanos();
+        this.timers = new LeaseTimers(options.consensus().electionTimeout().toNanos());
         this.lastExpiryNanos = now() - EXPIRY_PAUSE_NANOS;
     }
 

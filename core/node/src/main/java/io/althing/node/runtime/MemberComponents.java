@@ -119,8 +119,7 @@ final class MemberComponents {
                 environment,
                 new LeaseDependencies(member, core, environment.peerNetwork()),
                 this::store,
-                options.consensus().electionTimeout().toNanos(),
-                options.requestTimeoutNanos(),
+                options,
                 incarnation);
         StoreFlusher storeFlusher = new StoreFlusher(
                 environment, journal, journalWriter, this::store, core::postInput, logRetention, options);
