@@ -285,6 +285,9 @@ public final class Simulation {
                     member.member().store().maintenance().verifyIndex();
                     members.started(member.id, member.disk.isDamaged());
                     raftSafety.started(consensus, member.disk.isDamaged());
+                    if (cluster.up().size() == 1) {
+                        time.startedAlone();
+                    }
                 }
                 if (consensus != observed.put(member.id, consensus)) {
                     members.observe(consensus);

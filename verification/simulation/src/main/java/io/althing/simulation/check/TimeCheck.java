@@ -19,6 +19,9 @@ public final class TimeCheck {
     /// time, rounded up.
     private static final double CORRECTION = 0.15;
 
+    /// The longest downtime of all members that the cluster adds to its time without a hold.
+    private static final long DOWNTIME_MILLIS_MAX = 600_000;
+
     private final SimScheduler scheduler;
     private final double clockDrift;
     private final long startMillis;
@@ -30,12 +33,27 @@ public final class TimeCheck {
 
     private @Nullable Start start;
     private long lastMillis;
+    private boolean isHolding;
+
+    /// How far the wall clocks may have moved while no member could notice it.
+    private long unseenMillis;
 
     public TimeCheck(SimScheduler scheduler, double clockDrift) {
         this.scheduler = scheduler;
         this.clockDrift = clockDrift;
         this.startMillis = scheduler.nowMillis();
         this.wallErrorMillisMax = scheduler.wallErrorMillisMax();
+    }
+
+    /// Notes that a member has started while all others are down.
+    ///
+    /// Each start gives the wall clock a new error, and no member can tell that move from a downtime.
+    /// Usually the new error replaces the old one. During a hold, the cluster's time is not that of
+    /// the wall clocks, so the move is added to it.
+    public void startedAlone() {
+        if (isHolding) {
+            unseenMillis += Math.min(wallErrorMillisMax, DOWNTIME_MILLIS_MAX);
+        }
     }
 
     /// Checks a member that has applied entries.
@@ -47,14 +65,15 @@ public final class TimeCheck {
         lastMillis = appliedMillis;
         long trueMillis = scheduler.nowMillis();
         long aheadMillis = appliedMillis - trueMillis;
-        if (aheadMillis > wallErrorMillisMax + clockDrift * (trueMillis - startMillis) + SLACK_MILLIS) {
+        if (aheadMillis > wallErrorMillisMax + unseenMillis + clockDrift * (trueMillis - startMillis) + SLACK_MILLIS) {
             throw new AssertionError("the cluster's time is " + aheadMillis + " ms ahead of the true time at member "
                     + member.id + ", so timers fire early");
         }
         var status = member.member().status();
         if (status.leaderId() == status.memberId()) {
-            checkSpeed(new Start(
-                    status.term(), trueMillis, member.member().clusterClock().millis()));
+            var clock = member.member().clockStatus();
+            isHolding = clock.behindMillis() > 0;
+            checkSpeed(new Start(status.term(), trueMillis, clock.clusterMillis()));
         }
     }
 
