@@ -26,15 +26,15 @@ final class RegistryVisitor implements Visitor {
     public void fillLimitedTables(Visit visit) {
         for (int i = 0; i < EPOCHS_MAX; i++) {
             visit.changeLeader();
+            var node = new Node("moving", "", "192.0.2." + i, new TreeMap<>(), new TreeMap<>());
             visit.write(
                     RegistryModule.MACHINE,
-                    RegistryRequest.of(new RegistryOperation.PutNode(Node.shared("node-" + i), RegistryOperation.ANY)));
+                    RegistryRequest.of(new RegistryOperation.PutNode(node, RegistryOperation.ANY)));
         }
     }
 
     @Override
     public void visit(Visit visit) {
-
         String service = visit.name("preview");
         var id = new InstanceId("nacos-" + service, "192.0.2.1:80");
         var instance = new Instance(
