@@ -5,6 +5,7 @@ import io.althing.node.Member.MemberStatus;
 import io.althing.platform.feature.Features;
 import io.althing.raft.Raft;
 import io.althing.raft.membership.MemberId;
+import io.althing.simulation.check.CommittedLogCheck;
 import io.althing.simulation.check.DeadlineCheck;
 import io.althing.simulation.check.DurationCheck;
 import io.althing.simulation.check.HistoryRecorder;
@@ -298,6 +299,7 @@ public final class Simulation {
                 durations.observe(member, consensus);
                 if (replicas.check(member)) {
                     time.observe(member);
+                    CommittedLogCheck.observe(member, consensus);
                     keyHistory.observe(member);
                     moduleHistories.values().forEach(module -> module.observe(member));
                     leaseLockClients.observeGrants(member);

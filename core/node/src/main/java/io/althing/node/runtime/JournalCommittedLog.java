@@ -4,58 +4,44 @@ import io.althing.journal.Journal;
 import io.althing.journal.JournalException;
 import io.althing.node.CommittedLog;
 import io.althing.node.LeaderInfo;
+import io.althing.node.Member;
 import io.althing.node.environment.Environment;
 import io.althing.raft.log.LogEntry;
 import io.althing.store.Store;
 import io.althing.store.cluster.AppliedPosition;
+import io.althing.store.cluster.SiteRole;
 import io.althing.store.engine.Engine;
-import io.althing.store.module.ClusterTime;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 
 /// Implements [CommittedLog] with the journal and the store of a running member.
 final class JournalCommittedLog implements CommittedLog {
     private final long clusterId;
     private final Environment environment;
     private final Journal journal;
-    private final RaftLoop core;
-    private final LogRetention logRetention;
-    private final Supplier<Store> store;
-    private final Supplier<ClusterTime> clock;
-    private final BooleanSupplier hasOwnData;
+    private final MemberComponents components;
+    private final Member member;
 
     JournalCommittedLog(
-            long clusterId,
-            Environment environment,
-            Journal journal,
-            RaftLoop core,
-            LogRetention logRetention,
-            Supplier<Store> store,
-            Supplier<ClusterTime> clock,
-            BooleanSupplier hasOwnData) {
-        this.hasOwnData = hasOwnData;
+            long clusterId, Environment environment, Journal journal, MemberComponents components, Member member) {
         this.clusterId = clusterId;
         this.environment = environment;
         this.journal = journal;
-        this.core = core;
-        this.logRetention = logRetention;
-        this.store = store;
-        this.clock = clock;
+        this.components = components;
+        this.member = member;
     }
 
     @Override
     public boolean isClockJumpHeld() {
-        return clock.get().dates().stepMillis() > 0;
+        return member.time().dates().stepMillis() > 0;
     }
 
     @Override
     public Instant timestampAgo(Duration age) {
-        return Instant.ofEpochMilli(clock.get().timestampAgo(age.toMillis()));
+        return Instant.ofEpochMilli(member.time().timestampAgo(age.toMillis()));
     }
 
     @Override
@@ -67,21 +53,27 @@ final class JournalCommittedLog implements CommittedLog {
     /// has it applied everything that earlier leaders committed.
     @Override
     public LogStatus status() {
-        LeaderInfo leaderInfo = core.leadership();
-        AppliedPosition applied = store.get().applied();
+        LeaderInfo leaderInfo = components.core.leadership();
+        AppliedPosition applied = components.store().applied();
         // A standby writes no backup. Its log cannot be restored, and its data is that of another cluster.
-        boolean isLeading = leaderInfo.isSelf() && applied.term() == leaderInfo.term() && hasOwnData.getAsBoolean();
+        boolean hasOwnData =
+                member.isPrimary() || components.store().sites().own().role() == SiteRole.RETIRED;
+        boolean isLeading = leaderInfo.isSelf() && applied.term() == leaderInfo.term() && hasOwnData;
         return new LogStatus(isLeading ? leaderInfo.term() : 0, applied);
     }
 
     @Override
     public List<LogEntry> read(long fromIndex, long toIndex, int maxBytes) throws IOException {
-        if (fromIndex < store.get().sites().own().standbyUntilIndex()) {
+        if (fromIndex < components.store().sites().own().standbyUntilIndex()) {
             return List.of();
         }
+        List<LogEntry> unsynced = components.core.unsynced.read(fromIndex, maxBytes);
+        long lastIndex = unsynced.isEmpty() ? Math.min(toIndex, components.core.unsynced.syncedIndex()) : toIndex;
         try {
-            return journal.read(fromIndex, maxBytes).stream()
-                    .takeWhile(logEntry -> logEntry.index() <= toIndex)
+            List<LogEntry> entries = unsynced.isEmpty() ? journal.read(fromIndex, maxBytes) : unsynced;
+            return entries.stream()
+                    .takeWhile(logEntry -> logEntry.index() <= lastIndex)
+                    .map(components.skipped::mark)
                     .toList();
         } catch (JournalException e) {
             throw new IOException(String.valueOf(e.getMessage()), e);
@@ -90,7 +82,7 @@ final class JournalCommittedLog implements CommittedLog {
 
     @Override
     public void archived(long index) {
-        logRetention.archived(index);
+        components.logRetention.archived(index);
     }
 
     @Override
@@ -98,14 +90,14 @@ final class JournalCommittedLog implements CommittedLog {
         CompletableFuture<StoreCopy> copy = new CompletableFuture<>();
         // Flush first, so that the checkpoint blocks the apply thread only briefly.
         environment.background().execute(() -> {
-            StoreFlusher.flush(store.get());
+            StoreFlusher.flush(components.store());
             environment.apply().execute(() -> checkpoint(copy));
         });
         return copy;
     }
 
     private void checkpoint(CompletableFuture<StoreCopy> copy) {
-        Store current = store.get();
+        Store current = components.store();
         Engine.Checkpoint checkpoint;
         try {
             checkpoint = current.engine().checkpoint();

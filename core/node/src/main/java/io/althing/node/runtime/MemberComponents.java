@@ -58,6 +58,7 @@ final class MemberComponents {
     final ClusterClock clusterClock;
     final SteadyClock steadyClock;
     final RaftLoop core;
+    final SkippedCommands skipped;
     final LeaseManager leases;
     final PeerStreams streams;
     final ClusterMembership clusterMembership;
@@ -85,7 +86,7 @@ final class MemberComponents {
         this.elections = new ElectionLogger(
                 options.name(), this::nameOf, environment.monotonicClock(), environment.metrics().elections);
         long incarnation = environment.random().nextLong();
-        var skipped = SkippedCommands.open(
+        this.skipped = SkippedCommands.open(
                 environment.disk(),
                 options.storage().directory(),
                 store.applied().index());
@@ -129,7 +130,7 @@ final class MemberComponents {
                 environment,
                 clusterMembership,
                 options.consensus().electionTimeout().toNanos());
-        this.periodicTasks = newPeriodicTasks(member, raft, skipped);
+        this.periodicTasks = newPeriodicTasks(member, raft);
         this.applier = new Applier(
                 store,
                 journal,
@@ -169,7 +170,7 @@ final class MemberComponents {
         return new ApplyMonitor(environment, trail, options.requestTimeoutNanos());
     }
 
-    private PeriodicTasks newPeriodicTasks(Member member, Raft raft, SkippedCommands skipped) {
+    private PeriodicTasks newPeriodicTasks(Member member, Raft raft) {
         var host = new SkipHost(member, core, clusterMembership, applyMonitor, () -> applier.resume());
         return new PeriodicTasks(raft, host, skipped, journalWriter, environment, options);
     }

@@ -90,6 +90,7 @@ final class RaftLoop {
     final ReceivedBatches receivedBatches;
     final BulkAdmission bulkAdmission;
     final HeartbeatRoundTrips heartbeats;
+    final UnsyncedEntries unsynced = new UnsyncedEntries();
 
     /// Written on the core thread, read on any.
     private volatile LeaderInfo leaderInfo = LeaderInfo.UNKNOWN;
@@ -122,6 +123,7 @@ final class RaftLoop {
                 () -> raft.status().last().index(), environment.condition().memory());
         this.heartbeats = new HeartbeatRoundTrips(environment.metrics());
         this.status = raft.status();
+        unsynced.advance(commits, status);
         this.nextExpiryNanos = environment.monotonicClock().nanoTime();
         this.batchingQueue =
                 new BatchingQueue<>("core", environment.core(), environment, Runnable::run, this::endOfBatch);
@@ -318,11 +320,13 @@ final class RaftLoop {
             effectHandler.persist(List.copyOf(persists));
             persists.clear();
         }
+        Raft.RaftStatus next = raft.status();
+        unsynced.advance(commits, next);
         if (!commits.isEmpty()) {
             effectHandler.apply(List.copyOf(commits));
             commits.clear();
         }
-        status = raft.status();
+        status = next;
         setTimer(nowNanos);
     }
 

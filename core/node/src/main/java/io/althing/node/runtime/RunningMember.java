@@ -27,7 +27,6 @@ import io.althing.raft.membership.MemberId;
 import io.althing.store.Store;
 import io.althing.store.StoreView;
 import io.althing.store.auth.Caller;
-import io.althing.store.cluster.SiteRole;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandCodec;
 import io.althing.store.command.CommandResult;
@@ -301,15 +300,7 @@ public final class RunningMember implements Member, AutoCloseable {
 
     /// The committed log, for backups.
     public CommittedLog committedLog() {
-        return new JournalCommittedLog(
-                options.clusterId(),
-                environment,
-                journal,
-                core,
-                components.logRetention,
-                this::store,
-                this::time,
-                () -> isPrimary() || store().sites().own().role() == SiteRole.RETIRED);
+        return new JournalCommittedLog(options.clusterId(), environment, journal, components, this);
     }
 
     @Override

@@ -83,6 +83,7 @@ public final class StandbySimulation {
             return 2;
         }
         long last = Long.parseLong(arguments.getLast());
+        boolean hasFailed = false;
         var total = new Result(0, 0, 0, 0, 0);
         for (long seed = arguments.getFirst().equals("--seed") ? last : 1; seed <= last; seed++) {
             try {
@@ -99,8 +100,11 @@ public final class StandbySimulation {
                 if (e.getCause() instanceof Throwable cause) {
                     cause.printStackTrace(out);
                 }
-                return 1;
+                hasFailed = true;
             }
+        }
+        if (hasFailed) {
+            return 1;
         }
         out.printf(
                 Locale.ROOT,
