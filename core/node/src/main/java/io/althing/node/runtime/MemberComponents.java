@@ -130,7 +130,7 @@ final class MemberComponents {
                 environment,
                 clusterMembership,
                 options.consensus().electionTimeout().toNanos());
-        this.periodicTasks = newPeriodicTasks(member, raft);
+        this.periodicTasks = new PeriodicTasks(raft, newSkipHost(member), skipped, journalWriter, environment, options);
         this.applier = new Applier(
                 store,
                 journal,
@@ -170,9 +170,8 @@ final class MemberComponents {
         return new ApplyMonitor(environment, trail, options.requestTimeoutNanos());
     }
 
-    private PeriodicTasks newPeriodicTasks(Member member, Raft raft) {
-        var host = new SkipHost(member, core, clusterMembership, applyMonitor, () -> applier.resume());
-        return new PeriodicTasks(raft, host, skipped, journalWriter, environment, options);
+    private SkipHost newSkipHost(Member member) {
+        return new SkipHost(member, core, clusterMembership, applyMonitor, () -> applier.resume());
     }
 
     private WriteQueue newWriteQueue(long incarnation) {
