@@ -100,9 +100,11 @@ final class MembershipRules {
     }
 
     /// Refuses to replace a voter unless a majority of the voters is connected, which is needed to
-    /// add the replacement.
+    /// add the replacement. A member that waits for its promotion is not needed for that.
     private @Nullable Reason refusalOfReplacement(long id) {
-        List<MemberRecord> present = voters();
+        List<MemberRecord> present = voters().stream()
+                .filter(each -> configuration.isVoter(new MemberId(each.id())))
+                .toList();
         boolean isVoter = present.stream().anyMatch(each -> each.id() == id);
         boolean isHealthy = connected(present, Duration.ZERO) >= majority(present.size());
         return isVoter && !isHealthy ? Reason.UNHEALTHY : null;

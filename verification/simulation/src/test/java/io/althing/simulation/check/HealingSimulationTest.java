@@ -22,6 +22,11 @@ class HealingSimulationTest {
     }
 
     @Test
+    void aLostVoterIsReplacedWhileAnAddedMemberHasNotStarted() {
+        run(186);
+    }
+
+    @Test
     @Tag("thorough")
     void theClusterHealsInManySeeds() {
         assertThat(runSeeds(Integer.getInteger("healing.seeds", 500)))
