@@ -2,6 +2,7 @@ package io.althing.feature.coordination.simulation;
 
 import io.althing.node.Member;
 import io.althing.node.StandbyControl;
+import io.althing.store.cluster.LostWrites;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -23,7 +24,8 @@ final class IssuedNumbers {
 
     /// @param generation the generation of the primary that issued the number
     /// @param millis that primary's time when it answered
-    private record Issued(long generation, long millis) {}
+    /// @param lost that primary's last promotion with loss
+    private record Issued(long generation, long millis, LostWrites lost) {}
 
     /// A time during which a client was sure to hold the lock.
     ///
@@ -61,7 +63,9 @@ final class IssuedNumbers {
             return;
         }
         var now = new Issued(
-                by.store().sites().own().generation(), by.clusterClock().millis());
+                by.store().sites().own().generation(),
+                by.clusterClock().millis(),
+                by.store().sites().own().lostWrites());
         if (issued.computeIfAbsent(kind, _ -> new TreeMap<>()).put(number, now) != null) {
             violations.add(kind + " " + number + " was issued twice");
         }
@@ -108,15 +112,26 @@ final class IssuedNumbers {
     }
 
     private void checkOrder(Kind kind, TreeMap<Long, Issued> numbers) {
-        long generation = 0;
+        var latest = new Issued(0, 0, LostWrites.NONE);
         for (var each : numbers.entrySet()) {
-            if (each.getValue().generation < generation) {
+            if (each.getValue().generation >= latest.generation) {
+                latest = each.getValue();
+            } else if (!isBlindWithWrongClock(each.getValue().lost, latest.lost)) {
                 violations.add(kind + " went back: an earlier primary issued " + each.getKey()
                         + ", and a later one a lower number");
                 return;
             }
-            generation = each.getValue().generation;
         }
+    }
+
+    /// Returns whether a promotion had no data from after an earlier one, and a clock that showed an
+    /// earlier time. Nothing orders these two, which is why docs/operate/standby.md demands right clocks.
+    private boolean isBlindWithWrongClock(LostWrites earlier, LostWrites later) {
+        return later.timeMillis() < earlier.timeMillis()
+                && promotions.stream()
+                        .map(Promotion::promoted)
+                        .anyMatch(each ->
+                                each.revision() == later.revision() && each.lastRevision() < earlier.revision());
     }
 
     /// Checks that a promotion has lost no more than it has said.
