@@ -167,11 +167,9 @@ final class PrimaryLog implements PrimarySource {
 
     @Override
     public CompletableFuture<Copy> openCopy(long primaryId, StandbyReport standby) {
-        // The report makes all members keep the entries that follow the copy.
-        long index = own.member().store().applied().index();
-        var report = new StandbyReport(standby.clusterId(), standby.clientUrls(), index, standby.lagMillis(), 0);
         return own.current()
-                .thenCompose(_ -> {
+                .thenApplyAsync(_ -> reportForCopy(standby), readers)
+                .thenCompose(report -> {
                     refuseIfStandby();
                     if (standby.clusterId() == own.id()) {
                         throw new StandbyControl.Refused(
@@ -182,6 +180,18 @@ final class PrimaryLog implements PrimarySource {
                 })
                 .thenCompose(_ -> log.copyStore())
                 .thenApplyAsync(made -> opened(standby.clusterId(), made), readers);
+    }
+
+    /// Returns a report that makes all members keep the entries after a new copy. It releases no
+    /// entries: the request may be a late one, and the standby may already follow an earlier copy.
+    private StandbyReport reportForCopy(StandbyReport standby) {
+        long index = own.member().store().applied().index();
+        for (StandbyReport last : own.sites().own().standbys()) {
+            if (last.clusterId() == standby.clusterId() && readableMarkAt(last.index()) != null) {
+                index = Math.min(index, last.index());
+            }
+        }
+        return new StandbyReport(standby.clusterId(), standby.clientUrls(), index, standby.lagMillis(), 0);
     }
 
     private Copy opened(long standbyId, CommittedLog.StoreCopy made) {
@@ -210,10 +220,14 @@ final class PrimaryLog implements PrimarySource {
     /// A copy whose entry cannot be read is usable too, but a rejoin stops if it is interrupted.
     private long copyId(long index) {
         long random = own.member().randomId();
+        return readableMarkAt(index) instanceof Mark mark ? SourceHistory.copyId(mark, random) : random;
+    }
+
+    private @Nullable Mark readableMarkAt(long index) {
         try {
-            return markAt(index) instanceof Mark mark ? SourceHistory.copyId(mark, random) : random;
+            return markAt(index);
         } catch (IOException _) {
-            return random;
+            return null;
         }
     }
 
