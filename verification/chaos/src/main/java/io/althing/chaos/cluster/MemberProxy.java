@@ -3,6 +3,7 @@ package io.althing.chaos.cluster;
 import io.althing.node.transport.HandshakeRequest;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -10,10 +11,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 
 /// A TCP proxy in front of one member's peer port. It reads the connecting member's peer URL from
 /// the hello message, to find out which link's network conditions apply.
@@ -59,14 +58,12 @@ final class MemberProxy implements AutoCloseable {
         keep(dialler);
         try {
             dialler.setTcpNoDelay(true);
-            byte[] hello = hello(dialler.getInputStream());
-            int from = dialler(hello);
-            NetworkConditions there = from < 0
-                    ? NetworkConditions.NORMAL
-                    : networkProxy.route(from, member).conditions();
-            NetworkConditions back = from < 0
-                    ? NetworkConditions.NORMAL
-                    : networkProxy.route(member, from).conditions();
+            var received = new BufferedInputStream(dialler.getInputStream());
+            received.mark(HELLO_BYTES_MAX);
+            int from = dialler(received);
+            received.reset();
+            ProxyRoute there = from < 0 ? new ProxyRoute() : networkProxy.route(from, member);
+            ProxyRoute back = from < 0 ? new ProxyRoute() : networkProxy.route(member, from);
             if (isRefused(there) || isRefused(back)) {
                 drop(dialler);
                 return;
@@ -75,39 +72,25 @@ final class MemberProxy implements AutoCloseable {
             keep(target);
             target.setTcpNoDelay(true);
             target.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), hiddenPort), DIAL_MILLIS);
-            connect(dialler, target, from, hello);
+            Runnable hangUp = () -> {
+                drop(dialler);
+                drop(target);
+            };
+            long seed = 31L * target.getLocalPort() + dialler.getPort();
+            new ProxyStream(there, received, target.getOutputStream(), hangUp, seed).start();
+            new ProxyStream(back, target.getInputStream(), dialler.getOutputStream(), hangUp, ~seed).start();
         } catch (IOException | IllegalArgumentException e) {
             // The member is down, or the hello is not valid: the connection is closed.
             drop(dialler);
         }
     }
 
-    private static boolean isRefused(NetworkConditions networkConditions) {
-        return networkConditions.delivery() == NetworkConditions.Delivery.REFUSED;
+    private static boolean isRefused(ProxyRoute route) {
+        return route.conditions().delivery() == NetworkConditions.Delivery.REFUSED;
     }
 
-    private void connect(Socket dialler, Socket target, int from, byte[] hello) throws IOException {
-        Runnable hangUp = () -> {
-            drop(dialler);
-            drop(target);
-        };
-        ProxyRoute there = from < 0 ? new ProxyRoute() : networkProxy.route(from, member);
-        ProxyRoute back = from < 0 ? new ProxyRoute() : networkProxy.route(member, from);
-        long seed = 31L * target.getLocalPort() + dialler.getPort();
-        ProxyStream in = new ProxyStream(
-                there,
-                new PrefixedInputStream(hello, dialler.getInputStream()),
-                target.getOutputStream(),
-                hangUp,
-                seed);
-        ProxyStream out = new ProxyStream(back, target.getInputStream(), dialler.getOutputStream(), hangUp, ~seed);
-        in.start();
-        out.start();
-    }
-
-    /// Reads and returns the first bytes of a connection, until they contain a whole hello message
-    /// or turn out not to be one.
-    private static byte[] hello(InputStream in) throws IOException {
+    /// Reads the hello message, and returns the member that has sent it. Returns -1 for another greeting.
+    private int dialler(InputStream in) throws IOException {
         byte[] bytes = new byte[HELLO_BYTES_MAX];
         int length = 0;
         while (length < bytes.length) {
@@ -117,27 +100,16 @@ final class MemberProxy implements AutoCloseable {
             }
             length += more;
             ByteBuf seen = Unpooled.wrappedBuffer(bytes, 0, length);
-            boolean isAnotherGreeting = length >= Long.BYTES && !HandshakeRequest.isMagic(seen.getLong(0));
-            if (isAnotherGreeting || decode(seen) != null) {
+            if (length >= Long.BYTES && !HandshakeRequest.isMagic(seen.getLong(0))) {
                 break;
             }
+            if (length >= Long.BYTES && HandshakeRequest.decode(seen) instanceof HandshakeRequest hello) {
+                return hello.urls().isEmpty()
+                        ? -1
+                        : networkProxy.member(hello.urls().getFirst());
+            }
         }
-        return Arrays.copyOf(bytes, length);
-    }
-
-    private static @Nullable HandshakeRequest decode(ByteBuf seen) {
-        return seen.readableBytes() < Long.BYTES ? null : HandshakeRequest.decode(seen);
-    }
-
-    private int dialler(byte[] hello) {
-        ByteBuf seen = Unpooled.wrappedBuffer(hello);
-        if (seen.readableBytes() < Long.BYTES || !HandshakeRequest.isMagic(seen.getLong(0))) {
-            return -1;
-        }
-        HandshakeRequest read = decode(seen);
-        return read == null || read.urls().isEmpty()
-                ? -1
-                : networkProxy.member(read.urls().getFirst());
+        return -1;
     }
 
     private void keep(Socket socket) {

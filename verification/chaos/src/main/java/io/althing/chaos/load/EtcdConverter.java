@@ -13,6 +13,7 @@ import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
 import io.althing.store.watch.KeyEvent;
+import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.DeleteRangeRequest;
 import io.etcd.jetcd.api.DeleteRangeResponse;
 import io.etcd.jetcd.api.PutRequest;
@@ -91,32 +92,17 @@ final class EtcdConverter {
         };
     }
 
-    private static io.etcd.jetcd.api.Compare compare(KeyCondition keyCondition) {
-        var request = io.etcd.jetcd.api.Compare.newBuilder().setKey(from(keyCondition.range()));
-        request.setResult(
-                switch (keyCondition.relation()) {
-                    case EQUAL -> io.etcd.jetcd.api.Compare.CompareResult.EQUAL;
-                    case GREATER -> io.etcd.jetcd.api.Compare.CompareResult.GREATER;
-                    case LESS -> io.etcd.jetcd.api.Compare.CompareResult.LESS;
-                    case NOT_EQUAL -> io.etcd.jetcd.api.Compare.CompareResult.NOT_EQUAL;
-                });
-        return switch (keyCondition.target()) {
-            case VERSION ->
-                request.setTarget(io.etcd.jetcd.api.Compare.CompareTarget.VERSION)
-                        .setVersion(keyCondition.number())
-                        .build();
-            case CREATE ->
-                request.setTarget(io.etcd.jetcd.api.Compare.CompareTarget.CREATE)
-                        .setCreateRevision(keyCondition.number())
-                        .build();
-            case MOD ->
-                request.setTarget(io.etcd.jetcd.api.Compare.CompareTarget.MOD)
-                        .setModRevision(keyCondition.number())
-                        .build();
-            case VALUE ->
-                request.setTarget(io.etcd.jetcd.api.Compare.CompareTarget.VALUE)
-                        .setValue(toByteString(keyCondition.value()))
-                        .build();
+    private static Compare.Builder compare(KeyCondition condition) {
+        // The store's relations and targets have the names of etcd's.
+        var request = Compare.newBuilder()
+                .setKey(from(condition.range()))
+                .setResult(Compare.CompareResult.valueOf(condition.relation().name()))
+                .setTarget(Compare.CompareTarget.valueOf(condition.target().name()));
+        return switch (condition.target()) {
+            case VERSION -> request.setVersion(condition.number());
+            case CREATE -> request.setCreateRevision(condition.number());
+            case MOD -> request.setModRevision(condition.number());
+            case VALUE -> request.setValue(toByteString(condition.value()));
             case LEASE -> throw new IllegalArgumentException("the client's messages compare no leases");
         };
     }

@@ -1,5 +1,6 @@
 package io.althing.chaos.load;
 
+import io.althing.simulation.workload.WatchFilter;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.watch.KeyEvent;
@@ -14,8 +15,7 @@ import java.util.TreeMap;
 /// that all responses are checked against. Every member must report the same events.
 final class GrpcHistoryRecorder {
     private static final long AGAIN_NANOS = 100_000_000L;
-    private static final WatchConnection.WatchFilter EVERYTHING =
-            new WatchConnection.WatchFilter(new KeyRange(Bytes.EMPTY, null), true, true, true);
+    private static final WatchFilter EVERYTHING = new WatchFilter(new KeyRange(Bytes.EMPTY, null), true, true, true);
 
     private final GrpcRequestRecorder recorder;
     private final List<MemberWatch> witnesses = new ArrayList<>();

@@ -3,12 +3,8 @@ package io.althing.chaos.load;
 import io.althing.simulation.workload.ProtectedCounter;
 import io.althing.simulation.workload.RecordedCall;
 import io.althing.simulation.workload.RecordedLease;
-import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
-import io.althing.store.command.KeyCondition;
-import io.althing.store.command.RangeQuery;
 import io.althing.store.data.Bytes;
-import io.althing.store.data.KeyRange;
 import io.etcd.jetcd.api.LeaseGrantRequest;
 import io.etcd.jetcd.api.LeaseGrpc;
 import io.etcd.jetcd.api.LeaseKeepAliveRequest;
@@ -155,19 +151,7 @@ final class LeaseLockClients {
                 release();
                 return;
             }
-            KeyRange key = KeyRange.single(recordedLease.lock);
-            Command ifFree = new Command.Transaction(
-                    List.of(new KeyCondition(
-                            key, KeyCondition.Target.CREATE, KeyCondition.Relation.EQUAL, 0, Bytes.EMPTY)),
-                    List.of(new Command.Put(
-                            recordedLease.lock,
-                            Bytes.utf8(recordedLease.value),
-                            recordedLease.leaseId,
-                            true,
-                            false,
-                            false)),
-                    List.of(RangeQuery.of(key)));
-            recorder.write(recordedLease.client, member, ifFree, List.of(), recordedCall -> {
+            recorder.write(recordedLease.client, member, recordedLease.tryLock(), List.of(), recordedCall -> {
                 if (isOver) {
                     return;
                 }
@@ -203,13 +187,9 @@ final class LeaseLockClients {
                 // Sleep long enough for the lease to expire and another client to get the lock.
                 asleepUntilNanos = System.nanoTime() + recordedLease.ttlNanos + random.nextLong(2 * SECOND);
             }
-            long fenced = protectedCounter.readFenced(recordedLease.token());
-            long unfenced = protectedCounter.readUnfenced();
+            Runnable write = protectedCounter.beginIncrement(recordedLease.token());
             later(random.nextLong(200 * MILLI), () -> {
-                if (fenced >= 0) {
-                    protectedCounter.writeFenced(recordedLease.token(), fenced + 1);
-                }
-                protectedCounter.writeUnfenced(unfenced + 1);
+                write.run();
                 later(random.nextLong(100 * MILLI), () -> hold(times - 1));
             });
         }

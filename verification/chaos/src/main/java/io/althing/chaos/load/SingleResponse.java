@@ -3,14 +3,12 @@ package io.althing.chaos.load;
 import io.grpc.stub.StreamObserver;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /// Passes the first response of a gRPC call to a callback on the recorder's thread. The callback
 /// receives empty if the call ends without a response.
 final class SingleResponse<A> implements StreamObserver<A> {
     private final GrpcRequestRecorder recorder;
     private final Consumer<Optional<A>> then;
-    private @Nullable A answer;
     private boolean isPassedOn;
 
     SingleResponse(GrpcRequestRecorder grpcRequestRecorder, Consumer<Optional<A>> then) {
@@ -20,24 +18,22 @@ final class SingleResponse<A> implements StreamObserver<A> {
 
     @Override
     public void onNext(A next) {
-        answer = next;
-        tell();
+        tell(Optional.of(next));
     }
 
     @Override
     public void onError(Throwable error) {
-        tell();
+        tell(Optional.empty());
     }
 
     @Override
     public void onCompleted() {
-        tell();
+        tell(Optional.empty());
     }
 
-    private void tell() {
+    private void tell(Optional<A> response) {
         if (!isPassedOn) {
             isPassedOn = true;
-            Optional<A> response = Optional.ofNullable(answer);
             recorder.execute(() -> then.accept(response));
         }
     }

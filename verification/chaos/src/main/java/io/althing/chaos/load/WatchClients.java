@@ -1,8 +1,7 @@
 package io.althing.chaos.load;
 
+import io.althing.simulation.workload.WatchFilter;
 import io.althing.simulation.workload.WatchWorkload.RecordedWatch;
-import io.althing.store.data.Bytes;
-import io.althing.store.data.KeyRange;
 import io.althing.store.watch.KeyEvent;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,7 +44,7 @@ final class WatchClients {
 
     private final class WatchClient implements WatchConnection.Listener {
         private final SplittableRandom random;
-        private WatchConnection.WatchFilter watchFilter;
+        private WatchFilter watchFilter;
         private @Nullable RecordedWatch recordedWatch;
         private @Nullable WatchConnection stream;
 
@@ -55,22 +54,12 @@ final class WatchClients {
 
         WatchClient(SplittableRandom random) {
             this.random = random;
-            this.watchFilter = draw();
-        }
-
-        private WatchConnection.WatchFilter draw() {
-            KeyRange range = switch (random.nextInt(3)) {
-                case 0 -> KeyRange.single(Bytes.utf8("k" + random.nextInt(KEYS)));
-                case 1 -> new KeyRange(Bytes.utf8("k1"), Bytes.utf8("k4"));
-                default -> new KeyRange(Bytes.EMPTY, null);
-            };
-            int filter = random.nextInt(4);
-            return new WatchConnection.WatchFilter(range, filter != 1, filter != 2, random.nextBoolean());
+            this.watchFilter = WatchFilter.draw(random, KEYS);
         }
 
         void begin() {
             life++;
-            watchFilter = draw();
+            watchFilter = WatchFilter.draw(random, KEYS);
             startRecording(recorder.observedRevision() + random.nextInt(1, 20));
             open();
             checkProgress(life);
@@ -86,12 +75,7 @@ final class WatchClients {
         }
 
         private void startRecording(long from) {
-            RecordedWatch next = new RecordedWatch(
-                    watchFilter.range(),
-                    watchFilter.wantsPuts(),
-                    watchFilter.wantsDeletes(),
-                    watchFilter.withPrevious(),
-                    from);
+            RecordedWatch next = new RecordedWatch(watchFilter, from);
             recordedWatch = next;
             recordedWatches.add(next);
         }
@@ -147,10 +131,7 @@ final class WatchClients {
         public void compacted(long revision) {
             RecordedWatch current = recordedWatch;
             if (current != null) {
-                if (revision < Math.max(current.from, current.upTo() + 1)) {
-                    throw new AssertionError("a watcher at revision " + (current.upTo() + 1)
-                            + " receives a compaction error, but the log is compacted up to " + revision + " only");
-                }
+                current.checkCompacted(revision);
                 startRecording(revision + 1);
                 ended();
             }

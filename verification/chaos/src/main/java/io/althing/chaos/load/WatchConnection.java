@@ -1,6 +1,6 @@
 package io.althing.chaos.load;
 
-import io.althing.store.data.KeyRange;
+import io.althing.simulation.workload.WatchFilter;
 import io.althing.store.watch.KeyEvent;
 import io.etcd.jetcd.api.WatchCreateRequest;
 import io.etcd.jetcd.api.WatchGrpc;
@@ -29,9 +29,6 @@ final class WatchConnection implements StreamObserver<WatchResponse> {
         void ended();
     }
 
-    /// The arguments of a watch request.
-    record WatchFilter(KeyRange range, boolean wantsPuts, boolean wantsDeletes, boolean withPrevious) {}
-
     private final GrpcRequestRecorder recorder;
     private final Listener listener;
     private final StreamObserver<WatchRequest> requests;
@@ -48,14 +45,14 @@ final class WatchConnection implements StreamObserver<WatchResponse> {
         this.requests =
                 WatchGrpc.newStub(grpcRequestRecorder.member(member).channel()).watch(this);
         WatchCreateRequest.Builder create = WatchCreateRequest.newBuilder()
-                .setKey(EtcdConverter.from(watchFilter.range))
-                .setRangeEnd(EtcdConverter.end(watchFilter.range))
+                .setKey(EtcdConverter.from(watchFilter.range()))
+                .setRangeEnd(EtcdConverter.end(watchFilter.range()))
                 .setStartRevision(from)
-                .setPrevKv(watchFilter.withPrevious);
-        if (!watchFilter.wantsPuts) {
+                .setPrevKv(watchFilter.withPrevious());
+        if (!watchFilter.wantsPuts()) {
             create.addFilters(WatchCreateRequest.FilterType.NOPUT);
         }
-        if (!watchFilter.wantsDeletes) {
+        if (!watchFilter.wantsDeletes()) {
             create.addFilters(WatchCreateRequest.FilterType.NODELETE);
         }
         requests.onNext(WatchRequest.newBuilder().setCreateRequest(create).build());

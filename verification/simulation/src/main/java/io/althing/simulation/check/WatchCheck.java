@@ -56,8 +56,11 @@ public final class WatchCheck {
             List<KeyEvent> keyEvents = entry.getValue();
             for (int i = 0; i < keyEvents.size(); i++) {
                 KeyEvent due = keyEvents.get(i);
-                boolean isWanted = recordedWatch.range.contains(due.pair().key())
-                        && (due.isDelete() ? recordedWatch.wantsDeletes : recordedWatch.wantsPuts);
+                boolean isWanted =
+                        recordedWatch.filter.range().contains(due.pair().key())
+                                && (due.isDelete()
+                                        ? recordedWatch.filter.wantsDeletes()
+                                        : recordedWatch.filter.wantsPuts());
                 if (!isWanted) {
                     continue;
                 }
@@ -93,7 +96,7 @@ public final class WatchCheck {
     private static void checkPrevious(RecordedWatch recordedWatch, KeyEvent received, @Nullable KeyValue was) {
         KeyValue previous = received.previous();
         Checks.require(
-                previous == null || recordedWatch.withPrevious && previous.equals(was),
+                previous == null || recordedWatch.filter.withPrevious() && previous.equals(was),
                 () -> "a watcher receives, as the value before " + received.pair() + ", " + previous + ", not " + was);
     }
 }

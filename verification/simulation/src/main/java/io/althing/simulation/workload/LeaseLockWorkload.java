@@ -8,7 +8,6 @@ import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.GrantedLease;
 import io.althing.store.command.KeyCondition;
-import io.althing.store.command.RangeQuery;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import java.util.ArrayList;
@@ -222,15 +221,7 @@ public final class LeaseLockWorkload {
                 later(SECOND / 5, () -> acquire(attempts - 1));
                 return;
             }
-            KeyRange key = KeyRange.single(recordedLease.lock);
-            Command.Put put = new Command.Put(
-                    recordedLease.lock, Bytes.utf8(recordedLease.value), recordedLease.leaseId, true, false, false);
-            Command.Transaction ifFree = new Command.Transaction(
-                    List.of(new KeyCondition(
-                            key, KeyCondition.Target.CREATE, KeyCondition.Relation.EQUAL, 0, Bytes.EMPTY)),
-                    List.of(put),
-                    List.of(RangeQuery.of(key)));
-            recorder.write(recordedLease.client, member.get(), ifFree, List.of(), recordedCall -> {
+            recorder.write(recordedLease.client, member.get(), recordedLease.tryLock(), List.of(), recordedCall -> {
                 if (isOver) {
                     return;
                 }
@@ -258,13 +249,9 @@ public final class LeaseLockWorkload {
                 release();
                 return;
             }
-            long fenced = protectedCounter.readFenced(recordedLease.token());
-            long unfenced = protectedCounter.readUnfenced();
+            Runnable write = protectedCounter.beginIncrement(recordedLease.token());
             later(random.nextLong(300 * MILLI), () -> {
-                if (fenced >= 0) {
-                    protectedCounter.writeFenced(recordedLease.token(), fenced + 1);
-                }
-                protectedCounter.writeUnfenced(unfenced + 1);
+                write.run();
                 later(random.nextLong(300 * MILLI), () -> hold(times - 1));
             });
         }

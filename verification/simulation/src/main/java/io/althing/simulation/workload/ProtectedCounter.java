@@ -9,31 +9,20 @@ public final class ProtectedCounter {
     private long unfenced;
     private long unfencedWrites;
 
-    /// Returns the value of the fenced counter, or -1 if a holder with a greater token has already
-    /// used it.
-    public long readFenced(long token) {
-        if (token < greatestToken) {
-            return -1;
-        }
-        greatestToken = token;
-        return fenced;
-    }
-
-    public void writeFenced(long token, long value) {
-        if (token >= greatestToken) {
-            greatestToken = token;
-            fenced = value;
-            fencedWrites++;
-        }
-    }
-
-    public long readUnfenced() {
-        return unfenced;
-    }
-
-    public void writeUnfenced(long value) {
-        unfenced = value;
-        unfencedWrites++;
+    /// Reads both counters, and returns the step that writes them back plus one. The fenced counter
+    /// ignores that write if a holder with a greater token has used it by then.
+    public Runnable beginIncrement(long token) {
+        greatestToken = Math.max(greatestToken, token);
+        long fencedRead = fenced;
+        long unfencedRead = unfenced;
+        return () -> {
+            if (token == greatestToken) {
+                fenced = fencedRead + 1;
+                fencedWrites++;
+            }
+            unfenced = unfencedRead + 1;
+            unfencedWrites++;
+        };
     }
 
     /// Returns how many updates of the fenced counter were lost, because a holder overwrote them

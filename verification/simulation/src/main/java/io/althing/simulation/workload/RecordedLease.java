@@ -1,6 +1,11 @@
 package io.althing.simulation.workload;
 
+import io.althing.store.command.Command;
+import io.althing.store.command.KeyCondition;
+import io.althing.store.command.RangeQuery;
 import io.althing.store.data.Bytes;
+import io.althing.store.data.KeyRange;
+import java.util.List;
 
 /// Records what the client of a lock knows about its lease: when it was renewed, and when it
 /// expired or was released.
@@ -25,6 +30,14 @@ public final class RecordedLease {
         this.ttlNanos = ttlNanos;
         this.lock = lock;
         this.value = value;
+    }
+
+    /// Returns the transaction that creates the lock's key, or reads it if it exists.
+    public Command tryLock() {
+        KeyRange key = KeyRange.single(lock);
+        var isFree = new KeyCondition(key, KeyCondition.Target.CREATE, KeyCondition.Relation.EQUAL, 0, Bytes.EMPTY);
+        var put = new Command.Put(lock, Bytes.utf8(value), leaseId, true, false, false);
+        return new Command.Transaction(List.of(isFree), List.of(put), List.of(RangeQuery.of(key)));
     }
 
     public void acquired(long revision) {

@@ -3,8 +3,6 @@ package io.althing.simulation.workload;
 import io.althing.simulation.cluster.SimMember;
 import io.althing.simulation.cluster.SimScheduler;
 import io.althing.simulation.script.SimConditions;
-import io.althing.store.data.Bytes;
-import io.althing.store.data.KeyRange;
 import io.althing.store.watch.KeyEvent;
 import io.althing.store.watch.StoreWatcher;
 import java.util.ArrayList;
@@ -18,10 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class WatchWorkload {
     /// The events that one watcher received, for a range of revisions without gaps.
     public static final class RecordedWatch {
-        public final KeyRange range;
-        public final boolean wantsPuts;
-        public final boolean wantsDeletes;
-        public final boolean withPrevious;
+        public final WatchFilter filter;
 
         /// The revision at which the watch started.
         public final long from;
@@ -29,11 +24,8 @@ public final class WatchWorkload {
         private final List<KeyEvent> keyEvents = new ArrayList<>();
         private long upTo;
 
-        public RecordedWatch(KeyRange range, boolean wantsPuts, boolean wantsDeletes, boolean withPrevious, long from) {
-            this.range = range;
-            this.wantsPuts = wantsPuts;
-            this.wantsDeletes = wantsDeletes;
-            this.withPrevious = withPrevious;
+        public RecordedWatch(WatchFilter filter, long from) {
+            this.filter = filter;
             this.from = from;
             this.upTo = from - 1;
         }
@@ -45,6 +37,14 @@ public final class WatchWorkload {
         /// Returns the revision up to which the watcher has received all events.
         public long upTo() {
             return upTo;
+        }
+
+        /// Checks that a compaction up to `revision` has taken events that the watcher still needs.
+        public void checkCompacted(long revision) {
+            if (revision <= upTo) {
+                throw new AssertionError("a watcher at revision " + (upTo + 1)
+                        + " receives a compaction error, but the log is compacted up to " + revision + " only");
+            }
         }
 
         /// Adds received events, and records that the watcher now has all events up to `revision`.
@@ -83,9 +83,7 @@ public final class WatchWorkload {
     private final class WatchClient {
         private final int client;
         private final RandomGenerator random;
-        private final KeyRange range;
-        private final int filter;
-        private final boolean withPrevious;
+        private final WatchFilter filter;
         private final long paceNanos;
         private @Nullable SimMember member;
         private int life;
@@ -95,13 +93,7 @@ public final class WatchWorkload {
         WatchClient(int client, RandomGenerator random) {
             this.client = client;
             this.random = random;
-            this.range = switch (random.nextInt(3)) {
-                case 0 -> KeyRange.single(Bytes.utf8("k" + random.nextInt(simConditions.keys())));
-                case 1 -> new KeyRange(Bytes.utf8("k1"), Bytes.utf8("k4"));
-                default -> new KeyRange(Bytes.EMPTY, null);
-            };
-            this.filter = random.nextInt(4);
-            this.withPrevious = random.nextBoolean();
+            this.filter = WatchFilter.draw(random, simConditions.keys());
             this.paceNanos = random.nextLong(5, 1_500) * MILLI;
         }
 
@@ -116,8 +108,15 @@ public final class WatchWorkload {
             life = at.incarnation();
             RecordedWatch before = recordedWatch;
             long from = before == null ? firstRevision() : before.upTo + 1;
-            StoreWatcher next =
-                    at.member().watches().open(range, from, filter != 1, filter != 2, withPrevious, () -> {});
+            StoreWatcher next = at.member()
+                    .watches()
+                    .open(
+                            filter.range(),
+                            from,
+                            filter.wantsPuts(),
+                            filter.wantsDeletes(),
+                            filter.withPrevious(),
+                            () -> {});
             storeWatcher = next;
             if (before == null) {
                 startRecording(from == 0 ? next.openedAt() + 1 : from);
@@ -134,7 +133,7 @@ public final class WatchWorkload {
         }
 
         private void startRecording(long from) {
-            RecordedWatch next = new RecordedWatch(range, filter != 1, filter != 2, withPrevious, from);
+            RecordedWatch next = new RecordedWatch(filter, from);
             recordedWatch = next;
             recordedWatches.add(next);
         }
@@ -163,10 +162,7 @@ public final class WatchWorkload {
                 case StoreWatcher.PollResult.NoEvents(var revision) -> current.add(List.of(), revision);
                 case StoreWatcher.PollResult.Compacted(var revision) -> {
                     open.close();
-                    if (revision < current.upTo + 1) {
-                        throw new AssertionError("a watcher at revision " + (current.upTo + 1)
-                                + " receives a compaction error, but the log is compacted up to " + revision + " only");
-                    }
+                    current.checkCompacted(revision);
                     startRecording(revision + 1);
                     open();
                     return;

@@ -20,6 +20,7 @@ import io.althing.simulation.cluster.SimMember;
 import io.althing.simulation.cluster.SimScheduler;
 import io.althing.simulation.script.SimConditions;
 import io.althing.simulation.workload.RequestRecorder;
+import io.althing.simulation.workload.WatchFilter;
 import io.althing.simulation.workload.WatchWorkload.RecordedWatch;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
@@ -234,7 +235,7 @@ public final class ZooKeeperWorkload implements Workload {
         }
 
         private void startRecording(long from) {
-            RecordedWatch next = new RecordedWatch(CHANGES, true, true, false, from);
+            RecordedWatch next = new RecordedWatch(new WatchFilter(CHANGES, true, true, false), from);
             recordedWatch = next;
             observations.watches().add(next);
         }
