@@ -1,8 +1,10 @@
 package io.althing.feature.coordination.simulation;
 
+import io.althing.api.mapping.StageFailures;
 import io.althing.backup.BackupPrimary;
 import io.althing.node.Member;
 import io.althing.node.PrimarySource;
+import io.althing.node.StandbyControl;
 import io.althing.node.encryption.FileCipher;
 import io.althing.node.runtime.RunningMember;
 import io.althing.node.standby.RemotePrimary;
@@ -168,7 +170,7 @@ final class SimulatedSite implements SimMember.Provider {
                     .follow(
                             followsBackup && other.storages != null
                                     ? backupOf(other, other.storages.get(), member)
-                                    : new RemotePrimary(request -> call(member, other, preferred, request)));
+                                    : new RemotePrimary(request -> callAny(member, other, preferred, request)));
         }
     }
 
@@ -180,6 +182,18 @@ final class SimulatedSite implements SimMember.Provider {
             }
         });
         return new BackupPrimary(storage, FileCipher.NONE, cluster.id(), other.cluster.id(), thread);
+    }
+
+    /// Asks the next member after a temporary refusal, as the real link does within one call.
+    private CompletableFuture<byte[]> callAny(SimMember from, SimulatedSite other, int[] preferred, byte[] request) {
+        var response = call(from, other, preferred, request);
+        for (int i = 1; i < other.cluster.size(); i++) {
+            response = response.exceptionallyCompose(failure ->
+                    StageFailures.cause(failure) instanceof StandbyControl.Refused refused && refused.isTemporary()
+                            ? call(from, other, preferred, request)
+                            : CompletableFuture.failedFuture(failure));
+        }
+        return response;
     }
 
     /// Sends a request to the preferred member of the other site, and prefers the next member after
