@@ -47,6 +47,8 @@ class StandbySimulationTest {
         List<String> failures = new ArrayList<>();
         for (long seed = Long.getLong("standby.from", 1); seed <= Long.getLong("standby.to", 300); seed++) {
             try {
+                // Only the run without side faults can tell that a standby has stopped without a cause.
+                run(seed);
                 stops += runWithSideFaults(seed).stops();
             } catch (AssertionError e) {
                 failures.add("./althing sim standby --seed " + seed + ": " + e.getMessage());
