@@ -11,6 +11,7 @@ import io.althing.node.request.PendingBatch;
 import io.althing.node.request.ReadIndexQueue;
 import io.althing.node.request.ReceivedBatches;
 import io.althing.node.request.WriteQueue;
+import io.althing.node.standby.UnsyncedEntries;
 import io.althing.raft.Raft;
 import io.althing.raft.RaftEffect;
 import io.althing.raft.RaftEvent;
