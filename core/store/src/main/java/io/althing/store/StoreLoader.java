@@ -87,7 +87,7 @@ public final class StoreLoader {
                         state.timeMillis(),
                         configuration == null ? new byte[0] : configuration),
                 TimeRows.load(engine, state.timeMillis()),
-                CompactedRevisions.load(engine, state.compactedRevision(), modules.numbers()));
+                CompactedRevisions.load(engine, state.compactedRevision()));
     }
 
     private Tree<LeaseEntry> loadLeases(PendingAccounts accounts) {

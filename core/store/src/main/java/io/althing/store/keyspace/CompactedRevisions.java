@@ -6,7 +6,6 @@ import io.althing.store.encoding.MetaRows;
 import io.althing.store.engine.Column;
 import io.althing.store.engine.Engine;
 import java.util.Arrays;
-import java.util.List;
 
 /// The revision of the last compaction of each keyspace. No older revision of that keyspace can be
 /// read or watched. Immutable.
@@ -20,14 +19,14 @@ public final class CompactedRevisions {
         this.byKeyspace = byKeyspace;
     }
 
-    /// Reads the revisions of the given modules from the engine.
+    /// Reads the revisions of all keyspaces from the engine, including those whose module is not installed.
     ///
     /// @param ofClients the compacted revision of the keys of clients
-    public static CompactedRevisions load(Engine engine, long ofClients, List<Integer> modules) {
+    public static CompactedRevisions load(Engine engine, long ofClients) {
         long[] revisions = new long[KeyspaceId.MAX + 1];
         Arrays.fill(revisions, NEVER);
         revisions[KeyspaceId.CLIENTS] = ofClients;
-        for (int module : modules) {
+        for (int module = KeyspaceId.CLIENTS + 1; module <= KeyspaceId.MAX; module++) {
             if (engine.get(Column.META, MetaRows.compactedRevisionKey(module)) instanceof byte[] row) {
                 revisions[module] = new ByteReader(row).readLong();
             }

@@ -16,7 +16,6 @@ import io.althing.store.command.GrantedLease;
 import io.althing.store.command.MembershipChange;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
-import io.althing.store.encoding.KeyspaceId;
 import io.althing.store.engine.MemoryDirectory;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -310,11 +309,7 @@ final class FuzzRun {
             boolean isForged = new Facts().with("", request).types().contains(Command.ModuleRequest.class);
             // A member replaces the lease id 0 by a random one.
             boolean hasNoId = ((Command) request).unwrap() instanceof Command.GrantLease grant && grant.id() == 0;
-            // No client names a keyspace. A member compacts only those that have data, and so a module.
-            boolean hasNoModule = ((Command) request).unwrap() instanceof Command.Compact(long _, int keyspace)
-                    && keyspace > KeyspaceId.CLIENTS
-                    && CheckedStore.MODULES.find(keyspace) == null;
-            return isForged || hasNoId || hasNoModule ? null : (Command) request;
+            return isForged || hasNoId ? null : (Command) request;
         }
         try {
             return target.machine().command(request);
