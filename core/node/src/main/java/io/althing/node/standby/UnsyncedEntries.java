@@ -34,10 +34,12 @@ public final class UnsyncedEntries {
         List<LogEntry> found = new ArrayList<>();
         long bytes = 0;
         for (LogEntry entry : entries) {
-            if (entry.index() == fromIndex + found.size()
-                    && (found.isEmpty() || bytes + entry.sizeBytes() <= maxBytes)) {
-                found.add(entry);
+            if (entry.index() == fromIndex + found.size()) {
                 bytes += entry.sizeBytes();
+                if (bytes > maxBytes && !found.isEmpty()) {
+                    break;
+                }
+                found.add(entry);
             }
         }
         return found;
