@@ -22,7 +22,7 @@ import org.rocksdb.SstFileManager;
 final class RocksDbOptions implements AutoCloseable {
     private static final long MIB = 1 << 20;
 
-    private static final long BLOCK_CACHE_BYTES = 32 * MIB;
+    private static final long BLOCK_CACHE_BYTES = Long.getLong("althing.block.cache.bytes", 32 * MIB);
 
     /// This much memory holds the memtables, the cache, and the indexes and filters of all open files.
     private static final long AMPLE_BYTES = 768 * MIB;

@@ -6,8 +6,8 @@ import java.util.Locale;
 enum Measure {
     HEAP("heap after collection", "MiB", 2, 0.05),
 
-    /// The tolerance is the size of RocksDB's block cache, which a light load fills only slowly.
-    RESIDENT("resident memory", "MiB", 32, 0),
+    /// RocksDB's buffers and the JIT compiler take and free a few MiB at a time.
+    RESIDENT("resident memory", "MiB", 8, 0),
 
     THREADS("threads", "", 5, 0),
     OPEN_FILES("open files and sockets", "", 15, 0),

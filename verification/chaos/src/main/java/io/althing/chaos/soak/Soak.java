@@ -62,9 +62,10 @@ public final class Soak implements AutoCloseable {
 
     private static final String[] JVM_OPTIONS = {
         "-Dalthing.history.seconds=60",
-        // A light load would need hours to fill the default cache and segment, which would look like a leak.
+        // A light load would need hours to fill the default caches and segment, which would look like a leak.
         "-Dalthing.segment.bytes=" + (1 << 20),
         "-Dalthing.cache.bytes=" + (2 << 20),
+        "-Dalthing.block.cache.bytes=" + (2 << 20),
         // The whole heap is resident from the start, so that resident memory grows only with native memory.
         "-Xms256m",
         "-XX:+AlwaysPreTouch",
