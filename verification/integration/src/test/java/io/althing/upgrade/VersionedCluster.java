@@ -99,12 +99,22 @@ final class VersionedCluster {
     }
 
     /// Compares the members' state hashes while clients write. A hash covers all earlier entries.
+    /// Busy members are rarely all at the same entry, so each is compared with the leader by itself.
     ///
-    /// @return the index of the comparison, which includes all writes before this call
+    /// @return an index that all comparisons cover, which includes all writes before this call
     long compareHashes() {
+        String leader = members.url(members.leader());
+        return members.urls().stream()
+                .filter(url -> !url.equals(leader))
+                .mapToLong(url -> compareHashes(List.of(leader, url)))
+                .min()
+                .orElseThrow();
+    }
+
+    private long compareHashes(List<String> urls) {
         var byIndex = new TreeMap<Long, Map<String, String>>();
-        Polling.await("all members show their hash of one entry", () -> {
-            members.urls().parallelStream()
+        Polling.await(urls + " show their hash of one entry", () -> {
+            urls.parallelStream()
                     .collect(Collectors.toMap(url -> url, MemberPages::stateHash))
                     .forEach((url, hash) -> {
                         if (!hash.isEmpty()) {
@@ -112,9 +122,9 @@ final class VersionedCluster {
                                     .put(url, hash);
                         }
                     });
-            return byIndex.values().stream().anyMatch(hashes -> hashes.size() == versions.length);
+            return byIndex.values().stream().anyMatch(hashes -> hashes.size() == urls.size());
         });
-        byIndex.values().removeIf(hashes -> hashes.size() < versions.length);
+        byIndex.values().removeIf(hashes -> hashes.size() < urls.size());
         assertThat(Set.copyOf(byIndex.lastEntry().getValue().values()))
                 .as("the hashes of %s", List.of(versions))
                 .hasSize(1);
