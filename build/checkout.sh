@@ -260,7 +260,11 @@ bench() {
 sim() {
     find_jdk
     package_if_changed 'the simulator' "$simulation_jar" verification/simulation api core platform features sdk/tasks
-    exec "$JAVA_HOME/bin/java" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx2g -XX:+UseParallelGC "-Dalthing.sources=$root" -jar "$simulation_jar" "$@"
+    # Each mutant loads all classes again, and most are found before the optimising compiler pays off.
+    case " $* " in *" --mutants "*) jit_level=1 ;; *) jit_level=4 ;; esac
+    exec "$JAVA_HOME/bin/java" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xms1g -Xmx2g -XX:+UseParallelGC \
+        -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off \
+        "-XX:TieredStopAtLevel=$jit_level" -XX:ReservedCodeCacheSize=240m "-Dalthing.sources=$root" -jar "$simulation_jar" "$@"
 }
 
 # Compiles the integration tests, which contain the clients of the soak test, and lists their libraries.
