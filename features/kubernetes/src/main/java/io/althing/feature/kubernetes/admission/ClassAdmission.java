@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.api.LocalObjects;
 import io.althing.feature.kubernetes.object.ApiResource;
-import io.althing.feature.kubernetes.object.ApiStatusException;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.Quantity;
 import io.althing.feature.kubernetes.resource.Admission;
@@ -73,9 +72,7 @@ public record ClassAdmission(LocalObjects objects) implements Admission {
                 && write.old() instanceof ObjectNode old
                 && Quantity.units(object.at(SIZE)) > Quantity.units(old.at(SIZE))
                 && !allowsExpansion(old)) {
-            throw ApiStatusException.forbidden(
-                    write.type(),
-                    write.key().name(),
+            throw write.forbidden(
                     "only dynamically provisioned pvc can be resized and the storageclass that provisions the pvc"
                             + " must support resize");
         }
@@ -84,8 +81,7 @@ public record ClassAdmission(LocalObjects objects) implements Admission {
                 && write.operation() == ObjectWrite.Operation.CREATE
                 && !runtime.isEmpty()
                 && objects.find(RUNTIME_CLASSES, "", runtime).isEmpty()) {
-            throw ApiStatusException.forbidden(
-                    write.type(), write.key().name(), "pod rejected: RuntimeClass \"" + runtime + "\" not found");
+            throw write.forbidden("pod rejected: RuntimeClass \"" + runtime + "\" not found");
         }
         return CompletableFuture.completedFuture(object);
     }

@@ -4,11 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.api.LocalObjects;
 import io.althing.feature.kubernetes.object.ApiResource;
-import io.althing.feature.kubernetes.object.ApiStatusException;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.object.Quantity;
 import io.althing.feature.kubernetes.resource.Admission;
 import io.althing.feature.kubernetes.resource.ObjectWrite;
+import io.althing.store.data.Limit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 public record LimitRanges(LocalObjects objects) implements Admission {
     private static final ApiResource TYPE = new ApiResource("", "v1", "limitranges", "LimitRange", true);
 
+    @Limit(of = "a pod's containers times the amounts in its LimitRanges", per = Limit.Per.REQUEST)
+    private static final int AMOUNTS_MAX = 10_000;
+
     /// The request and the limit for one resource, in thousandths of its unit. Each is null if the
     /// object does not set it.
     private record Amounts(@Nullable Long request, @Nullable Long limit) {
@@ -34,7 +37,7 @@ public record LimitRanges(LocalObjects objects) implements Admission {
 
     @Override
     public CompletionStage<ObjectNode> mutate(ObjectWrite write, ObjectNode object) {
-        List<JsonNode> ranges = isNewPod(write) ? ranges(write, "Container") : List.of();
+        List<JsonNode> ranges = isNewPod(write) ? ranges(write, object, "Container") : List.of();
         ObjectNode pod = ranges.isEmpty() ? object : object.deepCopy();
         for (JsonNode range : ranges) {
             containers(pod.path("spec")).forEach(container -> {
@@ -55,17 +58,17 @@ public record LimitRanges(LocalObjects objects) implements Admission {
         JsonNode spec = object.path("spec");
         List<String> problems = new ArrayList<>();
         if (isNewPod(write)) {
-            for (JsonNode range : ranges(write, "Container")) {
+            for (JsonNode range : ranges(write, object, "Container")) {
                 containers(spec).forEach(each -> check(range, name -> Amounts.of(each, name), problems));
             }
-            for (JsonNode range : ranges(write, "Pod")) {
+            for (JsonNode range : ranges(write, object, "Pod")) {
                 check(range, name -> new Amounts(total(spec, "requests", name), total(spec, "limits", name)), problems);
             }
         } else if (write.type().qualifiedPlural().equals("persistentvolumeclaims")
                 && write.operation() != ObjectWrite.Operation.DELETE
                 && !(write.old() instanceof ObjectNode old
                         && old.at("/spec/resources").equals(spec.path("resources")))) {
-            for (JsonNode range : ranges(write, "PersistentVolumeClaim")) {
+            for (JsonNode range : ranges(write, object, "PersistentVolumeClaim")) {
                 // A PersistentVolumeClaim has only a request, so use that as its limit too.
                 check(
                         range,
@@ -74,10 +77,7 @@ public record LimitRanges(LocalObjects objects) implements Admission {
             }
         }
         if (!problems.isEmpty()) {
-            throw ApiStatusException.forbidden(
-                    write.type(),
-                    write.key().name(),
-                    "it violates a LimitRange of its namespace: " + problems.getFirst());
+            throw write.forbidden("it violates a LimitRange of its namespace: " + problems.getFirst());
         }
         return CompletableFuture.completedFuture(object);
     }
@@ -145,10 +145,20 @@ public record LimitRanges(LocalObjects objects) implements Admission {
                 && write.operation() == ObjectWrite.Operation.CREATE;
     }
 
-    private List<JsonNode> ranges(ObjectWrite write, String type) {
-        return objects.list(TYPE, write.key().namespace()).stream()
+    private List<JsonNode> ranges(ObjectWrite write, ObjectNode object, String type) {
+        List<JsonNode> ranges = objects.list(TYPE, write.key().namespace()).stream()
                 .flatMap(each -> ObjectJson.stream(each.at("/spec/limits")))
                 .filter(each -> each.path("type").asText().equals(type))
                 .toList();
+        long amounts = ranges.size()
+                + ranges.stream()
+                        .flatMap(JsonNode::valueStream)
+                        .mapToLong(JsonNode::size)
+                        .sum();
+        if (amounts * Math.max(1, containers(object.path("spec")).count()) > AMOUNTS_MAX) {
+            throw write.forbidden(
+                    "it needs more than " + AMOUNTS_MAX + " checks. Use fewer containers, or smaller LimitRanges");
+        }
+        return ranges;
     }
 }

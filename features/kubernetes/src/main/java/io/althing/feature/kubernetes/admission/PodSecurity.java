@@ -73,7 +73,7 @@ public record PodSecurity(LocalObjects objects, ViolationLog log) implements Adm
         describe(labels, "audit", pod).ifPresent(each -> log.add(write, each));
         if (write.type().equals(ApiResource.PODS)) {
             describe(labels, "enforce", pod).ifPresent(each -> {
-                throw ApiStatusException.forbidden(write.type(), write.key().name(), "violates " + each);
+                throw write.forbidden("violates " + each);
             });
         }
         describe(labels, "warn", pod).ifPresent(each -> write.warnings().accept("would violate " + each));

@@ -2,7 +2,6 @@ package io.althing.feature.kubernetes.admission;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.object.ApiResource;
-import io.althing.feature.kubernetes.object.ApiStatusException;
 import io.althing.feature.kubernetes.rbac.AccessRequest;
 import io.althing.feature.kubernetes.rbac.Authorization;
 import io.althing.feature.kubernetes.resource.Admission;
@@ -32,12 +31,9 @@ public record SignerPermissions(Authorization authorization) implements Admissio
         if (Stream.of(signer, signer.split("/", 2)[0] + "/*")
                 .map(name -> new AccessRequest(verb, write.type().group(), "signers", "", "", name))
                 .noneMatch(request -> authorization.allows(write.user(), request))) {
-            throw ApiStatusException.forbidden(
-                    write.type(),
-                    write.key().name(),
-                    "user not permitted to " + verb + " requests with signerName \"" + signer
-                            + "\": this needs the verb " + verb + " on that name of the resource signers."
-                            + write.type().group());
+            throw write.forbidden("user not permitted to " + verb + " requests with signerName \"" + signer
+                    + "\": this needs the verb " + verb + " on that name of the resource signers."
+                    + write.type().group());
         }
     }
 }

@@ -2,7 +2,6 @@ package io.althing.feature.kubernetes.admission;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.althing.feature.kubernetes.object.ApiStatusException;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.resource.Admission;
 import io.althing.feature.kubernetes.resource.ObjectWrite;
@@ -40,11 +39,8 @@ public final class UnenforcedRules implements Admission {
                 && write.operation() != ObjectWrite.Operation.DELETE
                 && isInForce(object.at(rule.pointer))
                 && !Metadata.annotation(object, CONFIRMATION).equals("true")) {
-            throw ApiStatusException.forbidden(
-                    write.type(),
-                    write.key().name(),
-                    "Althing does not enforce " + rule.name + ". " + rule.alternative + ". To store this object"
-                            + " anyway, give it the annotation " + CONFIRMATION + ": \"true\"");
+            throw write.forbidden("Althing does not enforce " + rule.name + ". " + rule.alternative
+                    + ". To store this object" + " anyway, give it the annotation " + CONFIRMATION + ": \"true\"");
         }
         return CompletableFuture.completedFuture(object);
     }

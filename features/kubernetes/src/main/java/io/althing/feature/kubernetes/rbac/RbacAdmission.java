@@ -92,12 +92,9 @@ public record RbacAdmission(Authorization authorization) implements Admission {
         UserInfo user = write.user();
         List<AccessRequest> missing = authorization.missing(user, namespace, PolicyRules.permissions(rules, namespace));
         if (!missing.isEmpty()) {
-            throw ApiStatusException.forbidden(
-                    write.type(),
-                    write.key().name(),
-                    "user \"" + user.name() + "\" (groups=" + user.groups()
-                            + ") is attempting to grant RBAC permissions not currently held:\n"
-                            + missing.stream().map(RbacAdmission::describe).collect(Collectors.joining("\n")));
+            throw write.forbidden("user \"" + user.name() + "\" (groups=" + user.groups()
+                    + ") is attempting to grant RBAC permissions not currently held:\n"
+                    + missing.stream().map(RbacAdmission::describe).collect(Collectors.joining("\n")));
         }
     }
 

@@ -2,6 +2,7 @@ package io.althing.feature.kubernetes.resource;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.object.ApiResource;
+import io.althing.feature.kubernetes.object.ApiStatusException;
 import io.althing.feature.kubernetes.object.ObjectKey;
 import io.althing.feature.kubernetes.object.UserInfo;
 import java.util.function.Consumer;
@@ -30,5 +31,10 @@ public record ObjectWrite(
         CREATE,
         UPDATE,
         DELETE
+    }
+
+    /// Returns the error 403 for this write.
+    public ApiStatusException forbidden(String reason) {
+        return ApiStatusException.forbidden(type, key.name(), reason);
     }
 }

@@ -125,7 +125,7 @@ record AdmissionCall(JsonNode hook, ObjectWrite write, Resource requested, Resou
             }
         }
         if (!failure.isEmpty() && !ignoresFailures()) {
-            throw ApiStatusException.forbidden(write.type(), write.key().name(), failure);
+            throw write.forbidden(failure);
         } else if (!failure.isEmpty()) {
             // Do not log the text of the error, because it can contain values of the object.
             ignored.add(hook.path("name").asText(), "one of its matchConditions has resulted in an error");

@@ -21,6 +21,8 @@ import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -127,6 +129,22 @@ class ProtectionsTest {
                 .isEqualTo("1");
         assertThat(failureOf(createPod("b", "{'limits':{'cpu':'1001m'}}")))
                 .hasMessageContaining("cpu within the max of 1");
+    }
+
+    /// Each container gets all defaults, so two small objects could make a huge pod.
+    @Test
+    void aPodIsRefusedIfItsContainersTimesTheRangesAreTooMany() {
+        String range = "{'spec':{'limits':[{'type':'Container','default':{%s}}]}}";
+        solo.create(type("LimitRange"), "a", range.formatted(hundredOf("'example.com/r%d':'1'")));
+        String pod = "{'spec':{'containers':[%s]}}".formatted(hundredOf("{'name':'c%d','image':'a'}"));
+
+        createPod("small", "{}").join();
+        assertThat(failureOf(solo.api.create(ApiResource.PODS, object(ApiResource.PODS, "large", pod), OPTIONS)))
+                .hasMessageContaining("Use fewer containers, or smaller LimitRanges");
+    }
+
+    private static String hundredOf(String format) {
+        return IntStream.range(0, 100).mapToObj(format::formatted).collect(Collectors.joining(","));
     }
 
     @Test
