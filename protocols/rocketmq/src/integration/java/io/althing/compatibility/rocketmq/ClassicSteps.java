@@ -286,6 +286,8 @@ final class ClassicSteps {
             var consumer = session.configure(new DefaultMQPushConsumer(name));
             consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
             consumer.setMaxReconsumeTimes(retriesMax);
+            // If the shutdown cuts off the response to the last retry, the client changes the delivered message.
+            consumer.setAwaitTerminationMillisWhenShutdown(TIMEOUT_MILLIS);
             consumer.subscribe(name, "*");
             List<MessageExt> deliveries = failAlways(consumer, isOrderly);
             Function<String, List<MessageExt>> read = kind -> session.read(new MessageQueue(kind + name, BROKER, 0), 0);
