@@ -32,7 +32,9 @@ class GoClientTest {
             + "|HealthService|KVClientTxn|LockLockUnlock|PreparedQuery|SessionInfo)|TestKeyWatch";
 
     private static final Duration LIMIT = Duration.ofMinutes(8);
-    private static final int PARALLEL = 8;
+
+    /// Each test gives its member only 2 s to start, so the starts must not compete for the cores.
+    private static final int PARALLEL = Runtime.getRuntime().availableProcessors();
 
     @TempDir
     private static Path programs;
