@@ -1,5 +1,6 @@
 package io.althing.compatibility.consul;
 
+import io.althing.testkit.TestCluster;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -40,6 +41,10 @@ final class ConsulProgram implements AutoCloseable {
         Files.writeString(script, SCRIPT.formatted(listener.getLocalPort()));
         if (!script.toFile().setExecutable(true)) {
             throw new IOException(script + " cannot be made executable");
+        }
+        // The first member loads all classes, which takes longer than a test waits for its agent.
+        try (var first = TestCluster.inJvm(1).withPreparedData().withProtocols("consul")) {
+            first.restart(0);
         }
         Thread.ofPlatform().daemon().name("consul-program").start(this::accept);
     }
