@@ -108,6 +108,10 @@ final class ComparedText {
             // Members report their listeners some seconds later. None may be in the other team's namespace.
             return "foreign: " + text.contains(sent.client() == Client.BANK ? "+shop\"" : "+bank\"");
         }
+        if (request.startsWith("Stacks/") && !text.contains(sent.client() == Client.BANK ? "shop" : "bank")) {
+            // A team's own clients lose their places in the queue of a lock after 5 s.
+            text = text.replaceAll(",\"waiting\":\\d+|,\"waiters\":\\[[^\\]]*]", "");
+        }
         if (BINARY.matcher(sent.line().protocol() + " " + request).matches()) {
             return reply.isOk() + " " + text.length() + " " + namesIn(text);
         }
