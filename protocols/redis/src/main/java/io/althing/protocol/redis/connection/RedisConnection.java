@@ -15,9 +15,7 @@ import io.althing.protocol.redis.wire.RespDecoder;
 import io.althing.protocol.redis.wire.RespEncoder;
 import io.althing.store.data.Limit;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.net.InetSocketAddress;
@@ -79,6 +77,7 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
     private boolean isBusy;
 
     private boolean isClosing;
+    private boolean isOutputEnded;
     private boolean isFlushDue;
     private @Nullable ByteBuf output;
 
@@ -100,6 +99,7 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
+        channel.pipeline().addLast(new LingeringClose(environment));
         if (channel.isOpen()) {
             environment.connections.add(this);
         }
@@ -111,7 +111,7 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-        if (message instanceof RedisWords words && channel.isActive()) {
+        if (message instanceof RedisWords words && channel.isActive() && !isClosing) {
             waiting.add(words);
             waitingBytes += RedisSession.sizeOf(words);
         } else if (message instanceof RespDecoder.Malformed(var reply)) {
@@ -166,10 +166,13 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
             }
         }
         flush();
-        if (isClosing && !isBusy && group.isEmpty()) {
-            channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+        if (isClosing && !isBusy && group.isEmpty() && !isOutputEnded) {
+            isOutputEnded = true;
+            LingeringClose.finish(channel);
         }
-        channel.config().setAutoRead(waitingBytes < WAITING_BYTES_MAX && channel.isWritable() && !isClosing);
+        boolean hasSpace = waitingBytes < WAITING_BYTES_MAX && channel.isWritable();
+        // A lingering connection discards its input until the client closes it.
+        channel.config().setAutoRead(isClosing ? environment.isDraining : hasSpace);
         long bytes = waitingBytes + (group.isEmpty() ? 0 : groupBytes) + session.heldBytes();
         scope.memory().hold(bytes - heldBytes);
         heldBytes = bytes;
@@ -282,7 +285,7 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
     /// Sends a push message. A client with too many unread bytes is disconnected instead, so that
     /// it notices the missed messages.
     void push(List<RedisReply> message) {
-        if (!channel.isActive()) {
+        if (!channel.isActive() || isOutputEnded) {
             return;
         }
         if (channel.bytesBeforeWritable() > UNREAD_BYTES_MAX) {
