@@ -18,7 +18,8 @@ record EvidencePlan(List<Part> parts, List<Count> counts) {
 
     /// One command of a campaign.
     ///
-    /// @param needs the programs and the `$VARIABLES` without which the command cannot run
+    /// @param needs the programs and the `$VARIABLES` without which the command cannot run, and each
+    ///     `!folder/` whose code it does not load
     record Part(String name, List<String> needs, String command) {
         String campaign() {
             return name.replaceFirst("/.*", "");
@@ -28,8 +29,14 @@ record EvidencePlan(List<Part> parts, List<Count> counts) {
             return name.equals(word) || campaign().equals(word);
         }
 
+        boolean ignores(String path) {
+            return needs.stream().anyMatch(("!" + path)::startsWith);
+        }
+
         List<String> missing() {
-            return needs.stream().filter(need -> !isPresent(need)).toList();
+            return needs.stream()
+                    .filter(need -> !need.startsWith("!") && !isPresent(need))
+                    .toList();
         }
 
         private static boolean isPresent(String need) {

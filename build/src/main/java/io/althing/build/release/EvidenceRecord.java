@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 /// One attempt to run a part. It is stored as a line with these fields, separated by ` | `.
 ///
 /// @param code a hash of the commit's files without the docs, tools, judges and tests
-/// @param note why the part has not run, or the cause that a person has found for its failure
+/// @param note why the part has not run, the cause of its failure, or the earlier commit on which it ran
 record EvidenceRecord(
         String part,
         String began,
@@ -85,6 +85,11 @@ record EvidenceRecord(
 
     EvidenceRecord ended(Outcome result, long tookSeconds, Map<String, Long> counted, String reason) {
         return new EvidenceRecord(part, began, commit, code, result, tookSeconds, counted, command, reason);
+    }
+
+    EvidenceRecord carriedTo(String laterCommit, String laterCode) {
+        String origin = note.isEmpty() ? "carried over from `" + commit + "`" : note;
+        return new EvidenceRecord(part, began, laterCommit, laterCode, outcome, seconds, counts, command, origin);
     }
 
     boolean isUnexplainedFailure() {

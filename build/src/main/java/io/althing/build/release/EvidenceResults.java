@@ -81,7 +81,7 @@ record EvidenceResults(List<EvidenceRecord> records) {
             // An interruption could hide a failure, so it stays listed after the part has passed.
             boolean isGap = each.outcome() == Outcome.UNFINISHED
                     ? each.code().equals(code)
-                    : each.outcome() != Outcome.PASSED && current.contains(each);
+                    : !each.note().isEmpty() && current.contains(each);
             if (isGap || each.outcome() == Outcome.FAILED) {
                 text.append("- `%s`, %s on `%s`: %s\n"
                         .formatted(each.part(), each.outcome().label(), each.commit(), each.note()));

@@ -144,7 +144,7 @@ public final class EvidenceRun {
                     .current(part, code)
                     .filter(last -> last.outcome() == Outcome.PASSED || last.isUnexplainedFailure())
                     .isPresent();
-            if (lock == null || isDecided) {
+            if (lock == null || isDecided || carryOver(part)) {
                 return;
             }
             String now = Instant.now().truncatedTo(ChronoUnit.MILLIS).toString();
@@ -171,6 +171,28 @@ public final class EvidenceRun {
                 throw new IOException("interrupted. Repeat the command to continue.");
             }
         }
+    }
+
+    /// Keeps the last result of a part if it has passed, and only code that the part does not load has changed since.
+    private boolean carryOver(Part part) throws IOException {
+        EvidenceRecord last = EvidenceResults.read(checkout).records().reversed().stream()
+                .filter(each -> each.part().equals(part.name()))
+                .findFirst()
+                .filter(each ->
+                        each.outcome() == Outcome.PASSED && each.command().equals(part.command()))
+                .orElse(null);
+        if (last == null
+                || !programs.output("git", "-C", checkout, "rev-list", commit).contains(last.commit())) {
+            return false;
+        }
+        boolean isSame = programs.output(
+                        "git", "-C", checkout, "diff", "--name-only", "--no-renames", last.commit(), commit)
+                .lines()
+                .allMatch(path -> path.matches(NOT_RELEASED_CODE) || part.ignores(path));
+        if (isSame) {
+            update(records -> records.add(last.carriedTo(commit, code)));
+        }
+        return isSame;
     }
 
     /// Checks the commit out. The build of the last part stays only if it is of the same code.

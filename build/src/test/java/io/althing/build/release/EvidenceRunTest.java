@@ -66,6 +66,21 @@ class EvidenceRunTest {
         assertThat(evidence("--status")).contains("| a | 2 not run |").endsWith("exit 1");
     }
 
+    @Test
+    void aPassIsCarriedOverOnlyAcrossChangesOfCodeThatThePartDoesNotLoad() throws IOException {
+        createRepository("part a !unused/ = echo 1 seeds\npart b = echo 1 seeds\npart c !unused/ = true");
+        String origin = "carried over from `" + shell("git rev-parse --short=12 HEAD");
+        evidence("");
+
+        commit("mkdir unused; touch unused/Code.java");
+        assertThat(evidence(""))
+                .contains("| a | 1 passed |", origin, "Running b", "Running c")
+                .doesNotContain("Running a");
+
+        commit("touch Code.java");
+        assertThat(evidence("")).contains("Running a").doesNotContain(origin);
+    }
+
     private void replace(String file, String old, String text) throws IOException {
         Files.writeString(
                 root.resolve(file), Files.readString(root.resolve(file)).replace(old, text));
