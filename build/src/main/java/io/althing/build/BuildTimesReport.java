@@ -12,16 +12,8 @@ import java.util.Map;
 
 /// Formats build times, either as a short list of the slowest test classes or as a complete
 /// Markdown page.
-final class BuildTimesReport {
+record BuildTimesReport(BuildTimes buildTimes, Duration total) {
     private static final int SLOWEST = 10;
-
-    private final BuildTimes buildTimes;
-    private final Duration total;
-
-    BuildTimesReport(BuildTimes buildTimes, Duration total) {
-        this.buildTimes = buildTimes;
-        this.total = total;
-    }
 
     private static List<Map.Entry<String, Duration>> slowestFirst(Map<String, Duration> durations) {
         return durations.entrySet().stream()

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
 /// One run of `./althing test`.
-final class TestRun {
+record TestRun(Path checkout, PrintStream out) {
     private static final String FOLDER = "target/suite";
     private static final String FORMATTING_LOG = FOLDER + "/formatting.log";
     private static final String LOADER_FOLDER = FOLDER + "/loader";
@@ -31,14 +31,6 @@ final class TestRun {
     /// How many test classes that start clusters run at once, in all modules together. Such a class
     /// often waits for a timer or a disk, so one more class than cores keeps the cores busy.
     private static final int TEST_SLOTS = CORES + 1;
-
-    private final Path checkout;
-    private final PrintStream out;
-
-    TestRun(Path checkout, PrintStream out) {
-        this.checkout = checkout;
-        this.out = out;
-    }
 
     /// Selects tests, runs Maven, and prints the slowest test classes, the crashes of JVMs, the
     /// unexpected skips and, last of all, the tests that failed.

@@ -1,5 +1,7 @@
 package io.althing.bench;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import io.althing.bench.harness.BenchCluster;
 import io.althing.bench.harness.Benchmark;
 import io.althing.bench.harness.LoadSetting;
@@ -73,24 +75,24 @@ record BenchOptions(String command, ToolFlags flags, List<Benchmark> loads, List
         var flags = new ToolFlags(arguments, FLAGS + LoadSettings.FLAGS);
         List<Benchmark> loads = (flags.has("--load") ? flags.words("--load") : List.of("put", "get"))
                 .stream().map(Benchmarks::named).toList();
-        require(
+        checkArgument(
                 Stream.of("--peers", "--against", "--endpoints")
                                 .filter(flags::has)
                                 .count()
                         <= 1,
                 "use only one of --peers, --against and --endpoints");
-        require(flags.has("--against") || !flags.has("--threshold"), "--threshold needs --against");
-        require(flags.has("--cert") == flags.has("--key"), "--cert and --key need each other");
-        require(flags.has("--cacert") || !flags.has("--cert"), "--cert needs --cacert");
-        require(flags.has("--endpoints") || !flags.has("--cacert"), "--cacert needs --endpoints");
+        checkArgument(flags.has("--against") || !flags.has("--threshold"), "--threshold needs --against");
+        checkArgument(flags.has("--cert") == flags.has("--key"), "--cert and --key need each other");
+        checkArgument(flags.has("--cacert") || !flags.has("--cert"), "--cert needs --cacert");
+        checkArgument(flags.has("--endpoints") || !flags.has("--cacert"), "--cacert needs --endpoints");
         for (String peer : flags.words("--peers")) {
-            require(
+            checkArgument(
                     peer.equals("none")
                             || loads.stream().anyMatch(load -> load.peers().contains(peer)),
                     "none of the loads has the peer " + peer);
         }
         for (Benchmark load : flags.has("--endpoints") ? loads : List.<Benchmark>of()) {
-            require(
+            checkArgument(
                     load.load() instanceof Traffic && load.protocols().equals(List.of(BenchCluster.ETCD)),
                     "--endpoints accepts only requests of etcd's API, not " + load.name());
         }
@@ -99,12 +101,6 @@ record BenchOptions(String command, ToolFlags flags, List<Benchmark> loads, List
                 ? flags.number("--rounds", 2, 1_000, 4)
                 : flags.number("--rounds", 1, 1_000, flags.has("--endpoints") ? 1 : 3);
         return new BenchOptions(LOADS, flags, loads, LoadSettings.combinations(flags), (int) rounds);
-    }
-
-    private static void require(boolean condition, String message) {
-        if (!condition) {
-            throw new IllegalArgumentException(message);
-        }
     }
 
     /// Returns the chosen peers that can serve a load, or by default its first one.

@@ -1,5 +1,7 @@
 package io.althing.bench.client;
 
+import com.google.common.util.concurrent.Futures;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.althing.api.mapping.StageFailures;
 import java.io.IOException;
 import java.time.Duration;
@@ -7,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -38,14 +39,8 @@ final class KafkaMessages implements MessageClient {
 
     private static void createTopic(List<String> brokers) throws IOException {
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", String.join(",", brokers)))) {
-            admin.createTopics(List.of(new NewTopic(TOPIC, 1, (short) brokers.size())))
-                    .all()
-                    .get();
-        } catch (ExecutionException e) {
-            throw new IOException("creating a topic: " + e.getCause(), e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted", e);
+            var topic = new NewTopic(TOPIC, 1, (short) brokers.size());
+            Futures.getChecked(admin.createTopics(List.of(topic)).all(), IOException.class);
         }
     }
 
@@ -79,12 +74,8 @@ final class KafkaMessages implements MessageClient {
     public void close() {
         isOver = true;
         producer.close();
-        try {
-            if (consumer != null) {
-                consumer.join();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        if (consumer != null) {
+            Uninterruptibles.joinUninterruptibly(consumer);
         }
     }
 }

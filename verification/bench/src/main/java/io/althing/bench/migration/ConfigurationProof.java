@@ -1,5 +1,6 @@
 package io.althing.bench.migration;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.althing.api.v1.ListMigrationsRequest;
 import io.althing.api.v1.Migration;
 import io.althing.client.Althing;
@@ -97,14 +98,10 @@ final class ConfigurationProof {
         }
     }
 
-    private static void pause(Duration time) {
-        Polling.isTrueWithin(time, Duration.ofMillis(50), () -> false);
-    }
-
     /// Runs `check` while the load warms the source up, and then measures what the source accepts.
     private void check(ConfigurationSystem old, WriteLoad load) throws IOException {
         Command check = ctl.start(List.of("check", kind, "--from", old.address()));
-        pause(WARM_UP);
+        Uninterruptibles.sleepUninterruptibly(WARM_UP);
         log.accept(MigrationRun.output(check, 0).strip());
         measure(old, load, "the source, without a follower");
     }
@@ -143,7 +140,7 @@ final class ConfigurationProof {
                         ? ""
                         : "the source is not read-only after the switch");
         report(old.notifyClient(true));
-        pause(WARM_UP);
+        Uninterruptibles.sleepUninterruptibly(WARM_UP);
         measure(old, load, "the cluster");
         move(althing, load, "rollback");
         report(old.notifyClient(false));
@@ -177,7 +174,7 @@ final class ConfigurationProof {
         long began = System.nanoTime();
         long before = load.writes();
         Duration cpuTime = old.cpuTime();
-        pause(SAMPLE);
+        Uninterruptibles.sleepUninterruptibly(SAMPLE);
         long rate = perSecond(load.writes() - before, began);
         log.accept("load on " + side + ": " + rate + " writes a second; " + kind + " and its database use "
                 + perSecond(old.cpuTime().minus(cpuTime).toMillis(), began) / 10 + " % of a core");
@@ -187,9 +184,9 @@ final class ConfigurationProof {
     private void faults(Althing althing, ConfigurationSystem old) throws IOException {
         log.accept("killing the follower");
         Objects.requireNonNull(follower).kill();
-        pause(OUTAGE);
+        Uninterruptibles.sleepUninterruptibly(OUTAGE);
         follow(althing, old);
-        pause(OUTAGE);
+        Uninterruptibles.sleepUninterruptibly(OUTAGE);
         log.accept("killing the leader of the cluster, and the source's database");
         int leader = cluster.leader();
         cluster.kill(leader);

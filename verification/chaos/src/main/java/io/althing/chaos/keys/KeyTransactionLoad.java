@@ -39,7 +39,6 @@ import org.jspecify.annotations.Nullable;
 /// second cluster is killed too.
 public final class KeyTransactionLoad implements ClientLoad {
     private static final int CLIENTS_PER_WORKLOAD = 2;
-    private static final long WORK_NANOS = 60_000_000_000L;
     private static final long MOVE_NANOS = 2_000_000_000L;
     private static final int MOVES_PER_KILL = 8;
     private static final Duration LIMIT = Duration.ofMinutes(2);
@@ -147,11 +146,6 @@ public final class KeyTransactionLoad implements ClientLoad {
                 () -> althing.shards()
                         .admin()
                         .move(Bytes.of("m"), Bytes.of("n"), target, _ -> moves.incrementAndGet()));
-    }
-
-    @Override
-    public boolean isPauseDue(long workedNanos) {
-        return workedNanos > WORK_NANOS;
     }
 
     @Override

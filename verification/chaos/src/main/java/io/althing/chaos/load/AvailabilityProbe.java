@@ -8,9 +8,7 @@ import io.althing.testkit.process.Polling;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -89,13 +87,10 @@ public final class AvailabilityProbe implements AutoCloseable {
             Command asked = next;
             List<String> mayWrite = itsValues;
             recorder.execute(() -> recorder.write(DRIVER, through, asked, mayWrite, done::complete));
-            try {
-                RecordedCall recordedCall = done.get(2 * GrpcRequestRecorder.GIVE_UP_MILLIS, TimeUnit.MILLISECONDS);
-                if (recordedCall.ending() == RecordedCall.Ending.ANSWERED) {
-                    return recordedCall;
-                }
-            } catch (InterruptedException | ExecutionException | TimeoutException e) {
-                throw new IllegalStateException("a call has not ended", e);
+            RecordedCall recordedCall = done.orTimeout(2 * GrpcRequestRecorder.GIVE_UP_MILLIS, TimeUnit.MILLISECONDS)
+                    .join();
+            if (recordedCall.ending() == RecordedCall.Ending.ANSWERED) {
+                return recordedCall;
             }
             if (command instanceof Command.Put put) {
                 // Each attempt needs a unique value, so that the checks can tell which attempt took effect.

@@ -12,10 +12,12 @@ public interface ClientLoad extends AutoCloseable {
     /// Resumes the clients after a pause.
     void resume();
 
-    /// Returns whether the clients should now pause, so that their history can be checked.
+    /// Returns whether the clients should now pause, so that their history can be checked: by default, each minute.
     ///
     /// @param workedNanos the time since the last pause
-    boolean isPauseDue(long workedNanos);
+    default boolean isPauseDue(long workedNanos) {
+        return workedNanos > 60_000_000_000L;
+    }
 
     /// Pauses all clients, and returns their history since the previous pause. All members must be
     /// serving.

@@ -1,5 +1,6 @@
 package io.althing.chaos.load;
 
+import com.google.common.util.concurrent.Futures;
 import io.althing.platform.concurrent.Background;
 import io.althing.simulation.workload.RecordedCall;
 import io.althing.store.command.Command;
@@ -15,7 +16,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -119,13 +119,7 @@ final class GrpcRequestRecorder implements AutoCloseable {
 
     /// Runs a function on the recorder's thread, waits for it, and returns its result.
     <T> T call(Callable<T> question) {
-        try {
-            return thread.submit(question).get();
-        } catch (InterruptedException e) {
-            throw new IllegalStateException(e);
-        } catch (ExecutionException e) {
-            throw new IllegalStateException(e.getCause());
-        }
+        return Futures.getUnchecked(thread.submit(question));
     }
 
     void write(int client, int member, Command command, List<String> values, Consumer<RecordedCall> then) {

@@ -1,5 +1,6 @@
 package io.althing.chaos.lock;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.althing.testkit.process.ChildProgram;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -89,10 +90,6 @@ final class LockClientProcess {
         isEndMeant = true;
         process.destroyForcibly();
         ChildProgram.awaitExit(process);
-        try {
-            reader.join();
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
+        Uninterruptibles.joinUninterruptibly(reader);
     }
 }

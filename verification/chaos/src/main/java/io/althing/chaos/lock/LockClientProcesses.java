@@ -1,5 +1,6 @@
 package io.althing.chaos.lock;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.testkit.process.Polling;
 import java.io.IOException;
@@ -184,7 +185,7 @@ final class LockClientProcesses implements AutoCloseable {
     /// @throws AssertionError if a process does not become idle in time
     void quiesce() {
         isQuiet = true;
-        faultThreads.forEach(LockClientProcesses::join);
+        faultThreads.forEach(Uninterruptibles::joinUninterruptibly);
         faultThreads.clear();
         for (LockClientProcess each : all()) {
             each.pauseWork();
@@ -200,14 +201,6 @@ final class LockClientProcesses implements AutoCloseable {
 
     private synchronized List<LockClientProcess> all() {
         return List.of(processes.clone());
-    }
-
-    private static void join(Thread thread) {
-        try {
-            thread.join();
-        } catch (InterruptedException e) {
-            throw new IllegalStateException(e);
-        }
     }
 
     void resume() {

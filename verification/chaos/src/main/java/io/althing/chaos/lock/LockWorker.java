@@ -20,32 +20,17 @@ import java.util.function.Consumer;
 /// A worker that repeatedly acquires a resource, works and releases it. It deliberately writes even
 /// when it knows that the grant is lost, because fencing must reject such a write once there is a
 /// later holder.
-final class LockWorker implements Runnable {
+record LockWorker(
+        ContendedResource what,
+        Althing althing,
+        List<ProtectedResource> resources,
+        SplittableRandom random,
+        WorkerPause breaks,
+        Consumer<LockClientReport> says)
+        implements Runnable {
     private static final long MILLI = 1_000_000L;
     private static final long READY_NANOS = 200 * MILLI;
     private static final int USES_MAX = 3;
-
-    private final ContendedResource what;
-    private final Althing althing;
-    private final List<ProtectedResource> resources;
-    private final SplittableRandom random;
-    private final WorkerPause breaks;
-    private final Consumer<LockClientReport> says;
-
-    LockWorker(
-            ContendedResource what,
-            Althing althing,
-            List<ProtectedResource> resources,
-            SplittableRandom random,
-            WorkerPause breaks,
-            Consumer<LockClientReport> says) {
-        this.what = what;
-        this.althing = althing;
-        this.resources = resources;
-        this.random = random;
-        this.breaks = breaks;
-        this.says = says;
-    }
 
     @Override
     public void run() {

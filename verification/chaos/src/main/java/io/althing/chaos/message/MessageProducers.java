@@ -1,5 +1,6 @@
 package io.althing.chaos.message;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.althing.client.Althing;
 import io.althing.client.error.AlthingException;
 import io.althing.client.messaging.NewMessage;
@@ -83,13 +84,7 @@ final class MessageProducers {
     /// Ends all producers, and waits for their last responses.
     void stop() {
         isOver = true;
-        for (Thread thread : threads) {
-            try {
-                thread.join();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        }
+        threads.forEach(Uninterruptibles::joinUninterruptibly);
         threads.clear();
     }
 

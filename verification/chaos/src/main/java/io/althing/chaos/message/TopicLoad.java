@@ -27,7 +27,6 @@ public final class TopicLoad implements ClientLoad {
     private static final int QUEUES = 2;
     private static final int KEYS_OF_PAGE = 1_000;
 
-    private static final long WORK_NANOS = 60_000_000_000L;
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
     private final AvailabilityProbe availabilityProbe;
@@ -77,11 +76,6 @@ public final class TopicLoad implements ClientLoad {
         unexpired = UnexpiredData.create(althing, "unexpired");
         availabilityProbe.start();
         producers.start();
-    }
-
-    @Override
-    public boolean isPauseDue(long workedNanos) {
-        return workedNanos > WORK_NANOS;
     }
 
     @Override
