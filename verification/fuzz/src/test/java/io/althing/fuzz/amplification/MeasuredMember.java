@@ -52,6 +52,7 @@ final class MeasuredMember implements Subject, AutoCloseable {
     private static final long OLD_DISK_BYTES_MAX = 2L << 30;
 
     private static final Duration LOGIN_INTERVAL = Duration.ofMinutes(2);
+    private static final String COMPUTED = "the member has computed for ";
     private static final int ATTEMPTS_MAX = 3;
     private static final int CONCURRENT_REQUESTS_MAX = 64;
     private static final int SUPERVISION_MILLIS = 200;
@@ -126,6 +127,17 @@ final class MeasuredMember implements Subject, AutoCloseable {
 
     @Override
     public Cost measure(Sequence sequence, boolean isThorough) throws Exception {
+        Cost cost = measureOnce(sequence, isThorough);
+        if (!cost.harm().startsWith(COMPUTED)) {
+            return cost;
+        }
+        // Controllers create the pods of earlier sequences for minutes, with pauses in which the member looks idle.
+        // Only a new member shows whose work this was. All other harm is a finding, whichever sequence has caused it.
+        System.out.println("Repeating " + sequence.grown() + " on a new member, because " + cost.harm());
+        return measureOnce(sequence, isThorough);
+    }
+
+    private Cost measureOnce(Sequence sequence, boolean isThorough) throws Exception {
         Probe probe = null;
         for (int attempt = 1; probe == null; attempt++) {
             boolean isUsable = isUsable();
@@ -279,7 +291,7 @@ final class MeasuredMember implements Subject, AutoCloseable {
                         + since(writeNanos).toSeconds() + " s, and still waits";
             }
             boolean isTooLong = cpu.compareTo(CPU_MAX.plusSeconds(sequence.requests())) > 0;
-            return isTooLong ? "the member has computed for " + cpu.toSeconds() + " s, and goes on" : "";
+            return isTooLong ? COMPUTED + cpu.toSeconds() + " s, and goes on" : "";
         }
 
         private void writeAsOtherUser() {
