@@ -12,6 +12,7 @@ import io.althing.store.data.Bytes;
 import io.althing.store.data.Flags;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -29,6 +30,10 @@ public final class RemotePrimary implements PrimarySource {
     /// Ends a request to read. Version 1.0 does not send this byte, ignores it, and sends no mark.
     private static final int WANTS_MARK = 1;
 
+    /// A standby repeats a failed read after half a second, so this takes at least a minute.
+    private static final int GAP_RETRIES = 120;
+
+    private final AtomicInteger gapsInARow = new AtomicInteger();
     private final Function<byte[], CompletableFuture<byte[]>> transport;
 
     /// @param transport passes a request to [io.althing.node.StandbyControl#answer] at any member
@@ -39,7 +44,7 @@ public final class RemotePrimary implements PrimarySource {
 
     @Override
     public CompletableFuture<Page> read(long primaryId, StandbyReport standby) {
-        return call(
+        CompletableFuture<Page> response = call(
                 READ,
                 out -> {
                     SiteChangeCodec.writeReport(out.writeLong(primaryId), standby);
@@ -53,6 +58,16 @@ public final class RemotePrimary implements PrimarySource {
                         in.remaining() == 0
                                 ? null
                                 : new Mark(in.readVarint(), in.readVarint(), in.readLong(), in.readLong())));
+        return response.thenApply(page -> {
+            // Only version 1.0 reports a gap as a page, and does so even for entries that it is still writing. It
+            // sends no mark, without which a standby that has stopped cannot continue.
+            if (page.follow() != null || page.source().clusterId() != primaryId) {
+                gapsInARow.set(0);
+            } else if (gapsInARow.incrementAndGet() <= GAP_RETRIES) {
+                throw new StandbyControl.Refused("the primary runs 1.0, and cannot read its next entries yet");
+            }
+            return page;
+        });
     }
 
     @Override
