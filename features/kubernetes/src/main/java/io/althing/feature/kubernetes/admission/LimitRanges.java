@@ -156,8 +156,8 @@ public record LimitRanges(LocalObjects objects) implements Admission {
                         .mapToLong(JsonNode::size)
                         .sum();
         if (amounts * Math.max(1, containers(object.path("spec")).count()) > AMOUNTS_MAX) {
-            throw write.forbidden(
-                    "it needs more than " + AMOUNTS_MAX + " checks. Use fewer containers, or smaller LimitRanges");
+            throw write.forbidden("it needs more than " + AMOUNTS_MAX
+                    + " checks. Use smaller LimitRanges, or fewer containers in a pod");
         }
         return ranges;
     }

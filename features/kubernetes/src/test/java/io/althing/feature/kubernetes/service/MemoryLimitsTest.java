@@ -144,6 +144,14 @@ class MemoryLimitsTest {
     }
 
     @Test
+    void aWorkloadWhosePodsWouldBeTooLargeIsRefused() {
+        String spec = "{'spec':{'selector':{'matchLabels':{'a':'b'}},'template':{'metadata':{'labels':{'a':'b'}},"
+                + "'spec':{'containers':[{'name':'c','image':'i','args':[" + many(45_000, "'#'") + "]}]}}}}";
+        assertThat(refusal(ApiResource.STATEFUL_SETS, spec)).contains("the limit for its kind");
+        assertThat(refusal(ApiResource.DAEMON_SETS, spec)).contains("the limit for its kind");
+    }
+
+    @Test
     void theListsThatControllersMultiplyAreShort() {
         assertThat(refusal(
                         MAPS,

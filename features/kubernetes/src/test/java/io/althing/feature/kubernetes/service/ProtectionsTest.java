@@ -140,7 +140,7 @@ class ProtectionsTest {
 
         createPod("small", "{}").join();
         assertThat(failureOf(solo.api.create(ApiResource.PODS, object(ApiResource.PODS, "large", pod), OPTIONS)))
-                .hasMessageContaining("Use fewer containers, or smaller LimitRanges");
+                .hasMessageContaining("Use smaller LimitRanges, or fewer containers");
     }
 
     private static String hundredOf(String format) {

@@ -34,15 +34,11 @@ final class ParsedObjectQuota {
     private static final String RBAC = "rbac.authorization.k8s.io";
     private static final String ADMISSION = "admissionregistration.k8s.io";
 
-    /// The kinds of which there are many objects, so that each must be small.
+    /// The kinds of which there are many objects, so that each must be small. All workloads are such kinds too.
     private static final List<String> SMALL_KINDS = List.of(
             "pods",
             "services",
             "endpoints",
-            "deployments.apps",
-            "replicasets.apps",
-            "jobs.batch",
-            "cronjobs.batch",
             "leases.coordination.k8s.io",
             "endpointslices.discovery.k8s.io",
             "roles." + RBAC,
@@ -105,7 +101,8 @@ final class ParsedObjectQuota {
     ///     and 413 if the object is too large
     void admit(MemberObjects objects, WriteTarget target, ObjectContent content) {
         StoredKey key = target.key();
-        if (!KINDS.contains(key.resource()) && !SMALL_KINDS.contains(key.resource())) {
+        boolean isSmall = List.of("apps", "batch").contains(key.group()) || SMALL_KINDS.contains(key.resource());
+        if (!KINDS.contains(key.resource()) && !isSmall) {
             return;
         }
         long bytes = memoryOf(key, content);
@@ -114,7 +111,7 @@ final class ParsedObjectQuota {
                 : bytes - memoryOf(key, target.version().content());
         if (growth <= 0) {
             return;
-        } else if (bytes > OBJECT_BYTES_MAX && SMALL_KINDS.contains(key.resource())) {
+        } else if (bytes > OBJECT_BYTES_MAX && isSmall) {
             throw new ApiStatusException(
                     413,
                     "RequestEntityTooLarge",
