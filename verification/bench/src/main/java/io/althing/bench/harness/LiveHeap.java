@@ -17,12 +17,8 @@ public final class LiveHeap {
     private LiveHeap() {}
 
     public static long bytes(long pid) throws IOException {
-        String text = ChildProgram.jdk(
-                        "jcmd",
-                        "-J-XX:TieredStopAtLevel=1",
-                        "-J-XX:+UseSerialGC",
-                        Long.toString(pid),
-                        "GC.class_histogram")
+        String text = ChildProgram.jdk("jcmd", "-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC")
+                .arguments(Long.toString(pid), "GC.class_histogram")
                 .limit(Duration.ofMinutes(10))
                 .run()
                 .output();

@@ -29,16 +29,13 @@ public final class HostDescription {
     /// system calls.
     private static String processor() {
         try (Stream<String> lines = Files.lines(PROCESSORS)) {
-            String model = lines.filter(line -> line.startsWith("model name"))
-                    .findFirst()
-                    .map(line -> line.substring(line.indexOf(':') + 1).strip())
-                    .orElse("");
-            if (model.isEmpty()) {
-                return "";
-            }
             boolean isIsolated =
                     Files.exists(MELTDOWN) && Files.readString(MELTDOWN).contains("PTI");
-            return " (" + model + (isIsolated ? ", with page table isolation" : "") + ")";
+            return lines.filter(line -> line.startsWith("model name"))
+                    .findFirst()
+                    .map(line -> line.substring(line.indexOf(':') + 1).strip())
+                    .map(model -> " (" + model + (isIsolated ? ", with page table isolation" : "") + ")")
+                    .orElse("");
         } catch (IOException e) {
             return "";
         }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
+import java.util.stream.IntStream;
 
 /// Checks all responses against one history. Every response names a revision, so no search is
 /// needed: writes are replayed by revision on a [StoreModel], and every response is compared with
@@ -211,14 +212,7 @@ public final class RevisionCheck {
     }
 
     private static boolean same(List<CommandResult> expected, List<CommandResult> actual) {
-        if (expected.size() != actual.size()) {
-            return false;
-        }
-        for (int i = 0; i < expected.size(); i++) {
-            if (!same(expected.get(i), actual.get(i))) {
-                return false;
-            }
-        }
-        return true;
+        return expected.size() == actual.size()
+                && IntStream.range(0, expected.size()).allMatch(i -> same(expected.get(i), actual.get(i)));
     }
 }
