@@ -89,12 +89,14 @@ record BenchOptions(String command, ToolFlags flags, List<Benchmark> loads, List
             checkArgument(
                     peer.equals("none")
                             || loads.stream().anyMatch(load -> load.peers().contains(peer)),
-                    "none of the loads has the peer " + peer);
+                    "none of the loads has the peer %s",
+                    peer);
         }
         for (Benchmark load : flags.has("--endpoints") ? loads : List.<Benchmark>of()) {
             checkArgument(
                     load.load() instanceof Traffic && load.protocols().equals(List.of(BenchCluster.ETCD)),
-                    "--endpoints accepts only requests of etcd's API, not " + load.name());
+                    "--endpoints accepts only requests of etcd's API, not %s",
+                    load.name());
         }
         // The noise of two builds is estimated from the differences between their rounds.
         double rounds = flags.has("--against")
