@@ -335,6 +335,10 @@ class TeamDataTest {
                         + "|kubernetes/(deletions|.*namespaces)|keys/).*"));
         assertThat(storedBytes("shop")).isLessThan(stored / 2);
 
+        // A script that exports and deletes may run twice. The restore below needs the first export.
+        assertThat(refused(root, "team export shop " + file + " " + keys)).contains("may be the last copy");
+        assertThat(ok(root, "team show shop -o json")).contains("\"isFrozen\":false");
+
         assertThat(refused(root, "team restore bank --yes --file " + plain)).contains("export of the team shop");
         byte[] whole = Files.readAllBytes(plain);
         Files.write(plain, Arrays.copyOf(whole, whole.length - 4));

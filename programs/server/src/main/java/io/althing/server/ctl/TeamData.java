@@ -20,17 +20,15 @@ import io.althing.store.Store;
 import io.althing.store.auth.Team;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.Digests;
+import io.althing.store.engine.DurableFiles;
 import io.althing.store.engine.EngineFailure;
 import io.althing.store.engine.FileErrors;
 import io.althing.store.engine.RocksDbDirectory;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -108,6 +106,10 @@ final class TeamData {
     }
 
     private String export(Path plain) throws IOException {
+        Path file = Path.of(flags.value("file", "")).toAbsolutePath();
+        if (file.toFile().length() > 0) {
+            throw CommandFailure.failed(file + " exists and may be the last copy of its data: give another name");
+        }
         FileCipher cipher = KeyFlags.cipher(flags);
         if (flags.flags().containsKey("from")) {
             exportBackup(plain, false);
@@ -132,7 +134,6 @@ final class TeamData {
                 rows++;
             }
         });
-        Path file = Path.of(flags.value("file", "")).toAbsolutePath();
         save(plain, file, cipher);
         return "Exported " + rows + " row(s) of the team " + team + " at revision " + header.revision() + " to " + file
                 + (cipher.hasKeys() ? ", encrypted" : ", not encrypted, because --secret-keys was not given");
@@ -146,10 +147,8 @@ final class TeamData {
                     OutputStream out = cipher.hasKeys() ? cipher.encrypting(LABEL, raw) : raw) {
                 Files.copy(plain, out);
             }
-            try (FileChannel channel = FileChannel.open(unfinished, StandardOpenOption.WRITE)) {
-                channel.force(true);
-            }
-            Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
+            DurableFiles.sync(unfinished);
+            DurableFiles.move(unfinished, file);
         } finally {
             Files.deleteIfExists(unfinished);
         }
