@@ -1,8 +1,5 @@
 package io.althing.access;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.ctrip.framework.apollo.core.signature.Signature;
 import io.althing.platform.endpoint.HttpRouter;
 import io.althing.platform.endpoint.RoutePattern;
@@ -54,11 +51,9 @@ record HttpWire(SecuredCluster cluster, int port) implements Wire {
         credentials(target, client).forEach(request::header);
         try (var http =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
-            var response = http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArray())
+            var response = http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
                     .join();
-            // As UTF-8, the length of an archive would depend on the bytes of its timestamps.
-            boolean isArchive = response.headers().allValues("Content-Type").contains("application/zip");
-            return new Reply(response.statusCode() < 400, new String(response.body(), isArchive ? ISO_8859_1 : UTF_8));
+            return new Reply(response.statusCode() < 400, response.body());
         }
     }
 

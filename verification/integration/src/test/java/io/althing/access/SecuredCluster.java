@@ -1,5 +1,6 @@
 package io.althing.access;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -173,9 +174,11 @@ final class SecuredCluster implements AutoCloseable {
             http.getOutputStream().write(body.getBytes(UTF_8));
         }
         boolean isOk = http.getResponseCode() < 400;
+        // As UTF-8, the length of an archive would depend on the bytes of its timestamps.
+        var charset = "application/zip".equals(http.getContentType()) ? ISO_8859_1 : UTF_8;
         try (InputStream in = isOk ? http.getInputStream() : http.getErrorStream()) {
             return new Wire.Reply(
-                    isOk, http.getHeaderFields() + "\n" + (in == null ? "" : new String(in.readAllBytes(), UTF_8)));
+                    isOk, http.getHeaderFields() + "\n" + (in == null ? "" : new String(in.readAllBytes(), charset)));
         }
     }
 
