@@ -9,6 +9,7 @@ import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.LeaderTransferWait;
 import io.althing.platform.grpc.UnaryResponses;
+import io.althing.platform.read.OwnState;
 import io.althing.protocol.etcd.message.EtcdErrors;
 import io.althing.protocol.etcd.message.EtcdResponses;
 import io.althing.protocol.etcd.message.NewerFields;
@@ -77,7 +78,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
         Caller caller = AuthenticationInterceptor.currentCaller();
         UnaryResponses.checked(call, () -> {
             RequestErrors.throwIfFailed(member.store().authorizer().checkAuthenticated(caller));
-            UnaryResponses.complete(call, status());
+            UnaryResponses.complete(call, OwnState.read(this::status));
         });
     }
 

@@ -89,6 +89,15 @@ class MaintenanceServiceTest {
     }
 
     @Test
+    void statusIsUnavailableWhileASnapshotReplacesTheStore() {
+        var maintenance = MaintenanceGrpc.newBlockingStub(fixture.channel());
+        fixture.member().store().close();
+        assertThatThrownBy(() -> maintenance.status(StatusRequest.getDefaultInstance()))
+                .hasMessageStartingWith("UNAVAILABLE")
+                .hasMessageContaining("installing a snapshot");
+    }
+
+    @Test
     void statusContainsStorageVersionAndDowngradeInfo() {
         UnknownFieldSet newer = MaintenanceGrpc.newBlockingStub(fixture.channel())
                 .status(StatusRequest.getDefaultInstance())
