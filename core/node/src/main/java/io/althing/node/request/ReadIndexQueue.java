@@ -9,7 +9,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -21,8 +20,11 @@ import java.util.function.Supplier;
 /// The linearizable reads that wait at this member. Many reads share one *ReadIndex request*, which
 /// asks the leader for its commit index. They then wait until this member has applied that index.
 ///
-/// A lost or refused request is sent again with a new id, until the reads reach their deadline. All
-/// methods except [#submit] are used on the core thread only, unless noted.
+/// An overdue or refused request is repeated with a new id, until the reads reach their deadline.
+/// An overdue request stays open, because on a slow link every response is late. A response confirms
+/// the reads of its request and of all earlier ones, which had all arrived before it was sent.
+///
+/// All methods except [#submit] are used on the core thread only, unless noted.
 public final class ReadIndexQueue {
     private static final int REQUESTS_MAX = 2;
     private static final int WAITING_MAX = 100_000;
@@ -49,6 +51,7 @@ public final class ReadIndexQueue {
     private BooleanSupplier mayRead = () -> true;
     private long lastReadId;
     private long appliedIndex;
+    private boolean isOverdue;
     private volatile boolean isCaughtUp;
     private volatile boolean isStopped;
 
@@ -107,16 +110,19 @@ public final class ReadIndexQueue {
         request.reply.accept(outcome);
     }
 
-    /// Sends a request for all waiting reads, unless too many requests are open.
+    /// Sends a request if the last one is overdue, or if new reads wait and few requests are open.
     public void dispatch(long nowNanos) {
-        if (requested.size() >= REQUESTS_MAX || !mayRead.getAsBoolean()) {
+        if ((requested.size() >= REQUESTS_MAX && !isOverdue) || !mayRead.getAsBoolean()) {
             return;
         }
         collectArrived();
-        if (queued.isEmpty()) {
+        if (isOverdue) {
+            nodeMetrics.repeatedReads.increment();
+        } else if (queued.isEmpty()) {
             return;
         }
         long readId = ++lastReadId;
+        isOverdue = false;
         requested.put(readId, new PendingQuery(nowNanos, new ArrayList<>(queued)));
         queued.clear();
         readIndexRequester.request(readId);
@@ -124,7 +130,7 @@ public final class ReadIndexQueue {
 
     private void collectArrived() {
         for (Request request = arrived.poll(); request != null; request = arrived.poll()) {
-            if (queued.size() >= WAITING_MAX) {
+            if (waiting.get() > WAITING_MAX) {
                 answer(request, new Outcome.Unavailable<>(Reason.OVERLOADED, true));
             } else {
                 queued.add(request);
@@ -138,6 +144,9 @@ public final class ReadIndexQueue {
             return;
         }
         nodeMetrics.readIndex.observe(nowNanos - batch.atNanos);
+        while (requested.lowerKey(readId) instanceof Long earlier) {
+            batch.requests.addAll(0, requested.remove(earlier).requests);
+        }
         if (index <= appliedIndex) {
             release(batch.requests);
         } else {
@@ -149,13 +158,7 @@ public final class ReadIndexQueue {
     public void refused(long readId) {
         PendingQuery batch = requested.remove(readId);
         if (batch != null) {
-            requeue(batch.requests);
-        }
-    }
-
-    private void requeue(List<Request> requests) {
-        for (int i = requests.size() - 1; i >= 0; i--) {
-            queued.addFirst(requests.get(i));
+            batch.requests.reversed().forEach(queued::addFirst);
         }
     }
 
@@ -168,24 +171,19 @@ public final class ReadIndexQueue {
 
     private void release(List<Request> requests) {
         isCaughtUp = true;
-        readers.execute(() -> {
-            for (Request request : requests) {
-                answer(request, new Outcome.Answered<>(store.get()));
-            }
-        });
+        readers.execute(() -> requests.forEach(request -> answer(request, new Outcome.Answered<>(store.get()))));
     }
 
-    /// Fails the reads whose time has run out, and repeats requests without a response.
+    /// Fails the reads whose time has run out, and notes whether the last request is overdue.
     public void expire(long nowNanos) {
         collectArrived();
-        for (Iterator<Map.Entry<Long, PendingQuery>> it = requested.entrySet().iterator(); it.hasNext(); ) {
-            PendingQuery batch = it.next().getValue();
-            if (nowNanos - batch.atNanos >= REPEAT_NANOS) {
-                it.remove();
-                nodeMetrics.repeatedReads.increment();
-                requeue(batch.requests);
-            }
+        requested.values().forEach(batch -> expire(batch.requests.iterator(), nowNanos));
+        // A repetition can have no reads of its own, but is needed while an earlier request has some.
+        while (!requested.isEmpty() && requested.firstEntry().getValue().requests.isEmpty()) {
+            requested.pollFirstEntry();
         }
+        var last = requested.lastEntry();
+        isOverdue = last != null && nowNanos - last.getValue().atNanos >= REPEAT_NANOS;
         expire(queued.iterator(), nowNanos);
         ready.values().forEach(requests -> expire(requests.iterator(), nowNanos));
     }
@@ -205,8 +203,8 @@ public final class ReadIndexQueue {
     public void stop() {
         isStopped = true;
         refuseArrived();
-        requested.values().forEach(batch -> requeue(batch.requests));
-        ready.values().forEach(this::requeue);
+        requested.values().forEach(batch -> queued.addAll(batch.requests));
+        ready.values().forEach(queued::addAll);
         requested.clear();
         ready.clear();
         queued.forEach(request -> answer(request, new Outcome.Unavailable<>(Reason.STOPPED, true)));

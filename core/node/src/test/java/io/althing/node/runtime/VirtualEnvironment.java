@@ -47,6 +47,9 @@ final class VirtualEnvironment {
     /// The time that a link needs for each byte of entries and batches.
     long nanosPerByte;
 
+    /// The additional time that each message needs from one member to another.
+    long latencyNanos;
+
     /// Sees each message that a member sends.
     Consumer<PeerMessage> observer = _ -> {};
 
@@ -183,7 +186,7 @@ final class VirtualEnvironment {
                 events.refused(to, HandshakeRefusal.REMOVED);
                 return;
             }
-            long atNanos = nowNanos + LINK_NANOS_MIN + random.nextLong(LINK_NANOS_SPREAD);
+            long atNanos = nowNanos + latencyNanos + LINK_NANOS_MIN + random.nextLong(LINK_NANOS_SPREAD);
             atNanos = Math.max(atNanos, lastArrival.getOrDefault(to, 0L) + 1);
             atNanos += nanosPerByte * sizeOf(message);
             lastArrival.put(to, atNanos);
