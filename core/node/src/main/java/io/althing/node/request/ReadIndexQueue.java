@@ -144,9 +144,9 @@ public final class ReadIndexQueue {
             return;
         }
         nodeMetrics.readIndex.observe(nowNanos - batch.atNanos);
-        while (requested.lowerKey(readId) instanceof Long earlier) {
-            batch.requests.addAll(0, requested.remove(earlier).requests);
-        }
+        var earlier = requested.headMap(readId, false);
+        earlier.reversed().values().forEach(each -> batch.requests.addAll(0, each.requests));
+        earlier.clear();
         if (index <= appliedIndex) {
             release(batch.requests);
         } else {
