@@ -178,7 +178,7 @@ public final class ReadIndexQueue {
     public void expire(long nowNanos) {
         collectArrived();
         requested.values().forEach(batch -> expire(batch.requests.iterator(), nowNanos));
-        // A repetition can have no reads of its own, but is needed while an earlier request has some.
+        // An empty repetition is needed only while an earlier request has reads.
         while (!requested.isEmpty() && requested.firstEntry().getValue().requests.isEmpty()) {
             requested.pollFirstEntry();
         }
