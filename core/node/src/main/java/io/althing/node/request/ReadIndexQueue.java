@@ -179,7 +179,8 @@ public final class ReadIndexQueue {
         collectArrived();
         requested.values().forEach(batch -> expire(batch.requests.iterator(), nowNanos));
         // An empty repetition is needed only while an earlier request has reads.
-        while (!requested.isEmpty() && requested.firstEntry().getValue().requests.isEmpty()) {
+        while (!requested.isEmpty()
+                && requested.firstEntry().getValue().requests.isEmpty()) {
             requested.pollFirstEntry();
         }
         var last = requested.lastEntry();
