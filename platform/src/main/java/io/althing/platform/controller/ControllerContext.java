@@ -278,6 +278,14 @@ public final class ControllerContext implements Executor {
         return environment.scheduler().schedule(TimeUnit.MILLISECONDS.toNanos(delayMillis), () -> runIfOpen(task));
     }
 
+    /// Works like [Controller#next], but keeps the pass open, so that no wake-up starts the next
+    /// one earlier.
+    public CompletionStage<Long> pause(long millis) {
+        var end = new CompletableFuture<Long>();
+        schedule(millis, () -> end.complete(0L));
+        return end;
+    }
+
     /// Returns a future with the outcome of `stage` that completes on the scheduler. Use it for
     /// asynchronous I/O.
     public <T> CompletableFuture<T> await(CompletionStage<T> stage) {

@@ -7,7 +7,6 @@ import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.KeyspaceView;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -118,16 +117,6 @@ public record ControllerSpec(String name, Placement placement, Function<Controll
                 steps);
     }
 
-    /// Keeps the pass open during the pause, so that a change cannot start the next one.
-    private static CompletionStage<Long> pause(ControllerContext context, long millis) {
-        if (millis < PAUSE_MILLIS_MIN) {
-            return Controller.next(0);
-        }
-        var end = new CompletableFuture<Long>();
-        context.schedule(millis, () -> end.complete(0L));
-        return end;
-    }
-
     private static <O> ControllerSpec proposing(
             String name,
             TypedStateMachine<O> stateMachine,
@@ -146,8 +135,9 @@ public record ControllerSpec(String name, Placement placement, Function<Controll
                 @Override
                 public CompletionStage<Long> reconcile(long nowMillis) {
                     return context.write(stateMachine, operation)
+                            .thenApply(response -> steps.applyAsLong(response) / PACED_STEPS_PER_MILLI)
                             .thenCompose(
-                                    response -> pause(context, steps.applyAsLong(response) / PACED_STEPS_PER_MILLI));
+                                    millis -> millis < PAUSE_MILLIS_MIN ? Controller.next(0) : context.pause(millis));
                 }
             };
         });

@@ -23,7 +23,7 @@ public record DueZnodes(ControllerContext context) implements Controller {
         // After a deletion, run again at once. One log entry deletes a limited number of nodes, so with one entry
         // per interval, expired nodes could pile up.
         return isIdle
-                ? Controller.next(context.provided(Settings.class).interval().toMillis())
+                ? context.pause(context.provided(Settings.class).interval().toMillis())
                 : context.write(ZooKeeperModule.MACHINE, new ZooKeeperRequest.DeleteDue())
                         .thenApply(_ -> 0L);
     }

@@ -13,9 +13,12 @@ import io.althing.feature.zookeeper.state.ZooKeeperRequest;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.SoloMember;
 import io.althing.platform.TestOptions;
+import io.althing.platform.controller.ControllerContext;
+import io.althing.platform.controller.ControllerSpec;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -49,6 +52,31 @@ class DueZnodesTest {
             }
             assertThat(children(member)).containsExactly("zookeeper");
             assertThat(member.logged).as("the creation and three deletions").hasValue(4);
+        }
+    }
+
+    /// After a jump of the clocks or a long downtime, each controller is woken once per second.
+    @Test
+    void aWakeUpDoesNotShortenTheInterval() throws Exception {
+        try (var member = new SoloMember();
+                var context = new ProtocolContext(member, TestOptions.DEFAULT)) {
+            context.provide(DueZnodes.Settings.class, new DueZnodes.Settings(Duration.ofDays(1)));
+            var searches = new AtomicInteger();
+            var searched = new CompletableFuture<ControllerContext>();
+            var spec = ControllerSpec.atEveryMember("due-znodes", own -> nowMillis -> {
+                searches.incrementAndGet();
+                searched.complete(own);
+                return new DueZnodes(own).reconcile(nowMillis);
+            });
+            context.controllers().start("zookeeper", List.of(spec));
+            ControllerContext controller = searched.get();
+
+            // The scheduler runs its tasks in order, so each round waits for the effect of its wake-up.
+            for (int round = 0; round < 5; round++) {
+                controller.wake();
+                CompletableFuture.runAsync(() -> {}, controller).get();
+            }
+            assertThat(searches).hasValue(1);
         }
     }
 
