@@ -17,10 +17,13 @@ import java.util.concurrent.TimeUnit;
 /// A program `consul` for tests that start agents. It is a script that connects to this process,
 /// which runs a member as long as the connection is open.
 final class ConsulProgram implements AutoCloseable {
-    /// The version is that of the tests.
+    /// The version is that of the tests. They stop an agent with SIGINT, and kill it 10 s later. A
+    /// background job inherits SIGINT as ignored, and bash cannot trap such a signal, so the script
+    /// then starts itself again with the default action.
     private static final String SCRIPT = """
             #!/bin/bash
             if [ "$1" = version ]; then echo '{"Version": "1.22.0"}'; exit; fi
+            if [ -n "$(trap -p INT)" ]; then exec env --default-signal=INT "$0" "$@"; fi
             trap 'exit 0' INT
             exec 3<>/dev/tcp/127.0.0.1/%d || exit 1
             echo "$3" >&3
