@@ -3,6 +3,7 @@ package io.althing.acceptance.launcher;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -46,8 +47,10 @@ final class LauncherPorts implements BeforeAllCallback, BeforeEachCallback, Afte
         lock.close();
     }
 
+    /// Returns whether the launcher can have the port. Other tests listen on the same ports at other
+    /// loopback addresses, so this method must not try the wildcard address.
     static boolean isFree(int port) {
-        try (ServerSocket socket = new ServerSocket(port)) {
+        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
             return socket.isBound();
         } catch (IOException e) {
             return false;
