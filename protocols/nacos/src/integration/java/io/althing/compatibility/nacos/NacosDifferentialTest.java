@@ -3,6 +3,7 @@ package io.althing.compatibility.nacos;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.althing.compatibility.CallSequences;
+import io.althing.compatibility.CallSequences.Client;
 import io.althing.compatibility.CallSequences.Step;
 import io.althing.compatibility.HttpResults;
 import io.althing.testkit.FreePorts;
@@ -77,20 +78,38 @@ class NacosDifferentialTest {
         return new NacosWireClient(tenant, port, port + NacosSetup.GRPC_PORT_OFFSET);
     }
 
-    private void compare(Function<NacosCalls, List<List<Step>>> calls) {
+    /// Sends one write at a time, because concurrent inserts into Nacos' database Derby can time out on a lock.
+    private record SerialWriter(Client client) implements Client {
+        @Override
+        public Map<String, Object> run(Step step) {
+            if (step.isRead()) {
+                return client.run(step);
+            }
+            synchronized (SerialWriter.class) {
+                return client.run(step);
+            }
+        }
+
+        @Override
+        public void close() {
+            client.close();
+        }
+    }
+
+    private void compare(Function<String, Client> original, Function<NacosCalls, List<List<Step>>> calls) {
         List<Integer> openPorts = List.of(nacosPort, cluster.protocolPort(0, "nacos"), cluster.clientPort(0));
-        new CallSequences(getClass(), NacosDifferentialTest::original, NacosDifferentialTest::ours)
+        new CallSequences(getClass(), original, NacosDifferentialTest::ours)
                 .check(96, random -> calls.apply(new NacosCalls(random, openPorts)));
     }
 
     @Test
     void callsForConfigurationAgree() {
-        compare(NacosCalls::configuration);
+        compare(tenant -> new SerialWriter(original(tenant)), NacosCalls::configuration);
     }
 
     @Test
     void callsForServicesAgree() {
-        compare(NacosCalls::naming);
+        compare(NacosDifferentialTest::original, NacosCalls::naming);
     }
 
     @ParameterizedTest
