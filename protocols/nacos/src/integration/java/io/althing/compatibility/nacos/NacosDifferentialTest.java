@@ -78,16 +78,36 @@ class NacosDifferentialTest {
         return new NacosWireClient(tenant, port, port + NacosSetup.GRPC_PORT_OFFSET);
     }
 
-    /// Sends one write at a time, because concurrent inserts into Nacos' database Derby can time out on a lock.
+    /// Avoids two races within Nacos.
     private record SerialWriter(Client client) implements Client {
         @Override
         public Map<String, Object> run(Step step) {
-            if (step.isRead()) {
-                return client.run(step);
+            Map<String, Object> result = step.isRead() ? client.run(step) : write(step);
+            if (step.name().startsWith("remove") || step.name().equals("ConfigRemove")) {
+                // Nacos updates its cache in unordered batches, so a removal can erase a later release for a tag.
+                // The second marker is in a later batch than the first, and therefore than the removal.
+                publishMarker();
+                publishMarker();
             }
+            return result;
+        }
+
+        /// Sends one write at a time, because concurrent inserts into Nacos' database Derby can time out on a lock.
+        private Map<String, Object> write(Step step) {
             synchronized (SerialWriter.class) {
                 return client.run(step);
             }
+        }
+
+        /// Publishes a file that no generated call uses, and waits until Nacos serves it.
+        private void publishMarker() {
+            Map<String, Object> file =
+                    Map.of("dataId", UUID.randomUUID(), "group", "markers", "tenant", "$CASE", "content", "marker");
+            write(NacosCalls.http("publish", "POST", "/v1/cs/configs", file));
+            Step read = NacosCalls.http("read", "GET", "/v1/cs/configs", file);
+            Polling.await(
+                    "Nacos serves the marker",
+                    () -> client.run(read).get("status").equals(200));
         }
 
         @Override
