@@ -234,8 +234,9 @@ final class LockLogCheck {
                 () -> "the token of " + holder + " does not grow: " + what.label() + " was at " + last
                         + " before revision " + revision);
         greatest.put(what, revision);
+        // The SDK requests a time-limited grant again if it expired before the owner learned of it.
         Checks.require(
-                held.add(name(what, holder.ownerId())),
+                held.add(name(what, holder.ownerId())) || mayComeAgain(what, holder.ownerId()),
                 () -> holder.ownerId() + " is granted " + what.label() + " a second time at revision " + revision);
     }
 

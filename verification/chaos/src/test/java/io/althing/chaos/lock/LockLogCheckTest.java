@@ -134,6 +134,15 @@ class LockLogCheckTest {
     }
 
     @Test
+    void onlyALockWithAHoldLimitMayBeGrantedToAnOwnerAgain() {
+        for (ContendedResource what : List.of(ContendedResource.LIMITED, ContendedResource.FAIR)) {
+            lockScenario.acquire(1, what).acquire(2, what).release(1, what);
+            lockScenario.release(2, what).acquire(1, what);
+        }
+        assertThatThrownBy(this::follow).hasMessageContaining("is granted fair a second time");
+    }
+
+    @Test
     void aTokenThatDoesNotGrowIsFound() {
         lockScenario.acquire(1, ContendedResource.FAIR);
         SortedMap<Long, List<KeyEvent>> claims = lockScenario.log().claims();
