@@ -221,4 +221,21 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Some of Curator's tests never close their clients, and one of these keeps a core busy. Curator's own build
+         therefore starts a new JVM for each class. The short list is too short to need that. -->
+    <profile>
+      <id>all-zookeeper-tests</id>
+      <activation>
+        <property>
+          <name>zookeeper.tests</name>
+          <value>all</value>
+        </property>
+      </activation>
+      <properties>
+        <reuseForks>false</reuseForks>
+      </properties>
+    </profile>
+  </profiles>
 </project>
