@@ -7,6 +7,7 @@ import io.althing.node.MemberStartException;
 import io.althing.node.StorageQuota;
 import io.althing.node.environment.Peer;
 import io.althing.node.transport.NettyChannels;
+import io.althing.platform.endpoint.PortProbe;
 import io.althing.platform.settings.ListenUrl;
 import io.althing.server.config.BackupOptions;
 import io.althing.server.config.EnabledProtocol;
@@ -16,10 +17,9 @@ import io.althing.server.tls.ClientTls;
 import io.althing.server.tls.NettyPeerTls;
 import io.althing.server.tls.TlsOptions;
 import io.althing.store.engine.FileErrors;
-import java.io.Closeable;
 import java.io.IOException;
 import java.net.DatagramSocket;
-import java.net.ServerSocket;
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -100,40 +100,36 @@ record Prerequisites(@Nullable ClientTls tls, @Nullable BackupStorage backupStor
         return totalBytes >= neededBytes;
     }
 
-    /// Checks that all listen addresses are free, by binding them briefly. Each address stays bound
-    /// until the last one has been tried, so that an address that is configured twice is detected
-    /// too.
+    /// Checks that all listen addresses are free, and that none is configured twice.
     private static void checkAddresses(ServerConfig config, List<String> missing) {
-        List<Closeable> open = new ArrayList<>();
-        listen("peers", config.urls().listenPeer(), open, missing);
-        listen("clients", config.urls().listenClient(), open, missing);
-        listen("monitors", config.clients().metricsUrls(), open, missing);
+        List<InetSocketAddress> tcp = new ArrayList<>();
+        List<InetSocketAddress> udp = new ArrayList<>();
+        checkUrls("peers", config.urls().listenPeer(), tcp, missing);
+        checkUrls("clients", config.urls().listenClient(), tcp, missing);
+        checkUrls("monitors", config.clients().metricsUrls(), tcp, missing);
         for (EnabledProtocol protocol : config.protocols()) {
             for (ListenUrl url : protocol.listenUrls()) {
-                attempt(missing, () -> {
-                    listen(protocol.name(), url, open);
-                    return null;
-                });
+                try {
+                    if (url.transport() == ListenUrl.Transport.UDP) {
+                        new DatagramSocket(addDistinct(url.address(), udp)).close();
+                    } else {
+                        PortProbe.requireFree(addDistinct(url.address(), tcp));
+                    }
+                } catch (IOException e) {
+                    missing.add("cannot listen for " + protocol.name() + " on " + url + ": " + FileErrors.explain(e));
+                }
             }
-        }
-        for (Closeable socket : open) {
-            attempt(missing, () -> {
-                socket.close();
-                return null;
-            });
         }
     }
 
-    private static void listen(String use, List<String> urls, List<Closeable> open, List<String> missing) {
+    private static void checkUrls(String use, List<String> urls, List<InetSocketAddress> tcp, List<String> missing) {
         for (String url : urls) {
             Peer.Endpoint endpoint = Peer.Endpoint.of(url);
             try {
                 if (endpoint.address() instanceof UnixDomainSocketAddress file) {
                     listen(file);
                 } else {
-                    ServerSocket socket = new ServerSocket();
-                    open.add(socket);
-                    socket.bind(NettyChannels.resolve(endpoint.address()));
+                    PortProbe.requireFree(addDistinct(endpoint.address(), tcp));
                 }
             } catch (IOException e) {
                 missing.add("cannot listen for " + use + " on " + endpoint + ": " + FileErrors.explain(e));
@@ -141,19 +137,18 @@ record Prerequisites(@Nullable ClientTls tls, @Nullable BackupStorage backupStor
         }
     }
 
-    private static void listen(String protocol, ListenUrl url, List<Closeable> open) throws IOException {
-        SocketAddress address = NettyChannels.resolve(url.address());
-        try {
-            if (url.transport() == ListenUrl.Transport.UDP) {
-                open.add(new DatagramSocket(address));
-            } else {
-                ServerSocket socket = new ServerSocket();
-                open.add(socket);
-                socket.bind(address);
+    /// Resolves an address, adds it to the addresses of the member's other listeners, and returns it.
+    private static SocketAddress addDistinct(SocketAddress address, List<InetSocketAddress> others) throws IOException {
+        var own = (InetSocketAddress) NettyChannels.resolve(address);
+        for (InetSocketAddress other : others) {
+            boolean hasWildcard =
+                    own.getAddress().isAnyLocalAddress() || other.getAddress().isAnyLocalAddress();
+            if (own.getPort() != 0 && own.getPort() == other.getPort() && (hasWildcard || own.equals(other))) {
+                throw new IOException("the port is already in use by another listener of this member: change one");
             }
-        } catch (IOException e) {
-            throw new IOException("cannot listen for " + protocol + " on " + url + ": " + FileErrors.explain(e), e);
         }
+        others.add(own);
+        return own;
     }
 
     /// Checks that a Unix socket can be bound. First deletes a stale socket file, which a killed

@@ -1,8 +1,9 @@
 package io.althing.server;
 
+import io.althing.platform.endpoint.PortProbe;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.net.InetSocketAddress;
 
 /// Finds free ports for the tests of this module. They cannot use the test kit's `FreePorts`,
 /// because the test kit depends on the server.
@@ -23,10 +24,8 @@ public final class TestPorts {
     public static synchronized int take() throws IOException {
         for (int attempt = 0; attempt < BLOCK * BLOCKS; attempt++) {
             int port = FIRST + next++ % (BLOCK * BLOCKS);
-            try (ServerSocket _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+            if (PortProbe.isFree(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))) {
                 return port;
-            } catch (IOException _) {
-                // Another program has this port.
             }
         }
         throw new IOException("no free port from " + FIRST + " on");

@@ -1,7 +1,9 @@
 package io.althing.testkit;
 
+import io.althing.platform.endpoint.PortProbe;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +44,8 @@ public final class FreePorts {
             if (next == end) {
                 takeBlock();
             }
-            if (!isOfLauncher(next) && isFree(next)) {
+            if (!isOfLauncher(next)
+                    && PortProbe.isFree(new InetSocketAddress(InetAddress.getLoopbackAddress(), next))) {
                 ports.add(next);
             }
             next++;
@@ -71,13 +74,5 @@ public final class FreePorts {
     /// members add 2 or 4 to them.
     static boolean isOfLauncher(int port) {
         return IntStream.of(0, 2, 4).anyMatch(offset -> OF_LAUNCHER.contains((port - offset) % 10_000));
-    }
-
-    private static boolean isFree(int port) {
-        try (ServerSocket _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-            return true;
-        } catch (IOException _) {
-            return false;
-        }
     }
 }

@@ -2,9 +2,10 @@ package io.althing.acceptance.launcher;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.althing.platform.endpoint.PortProbe;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.net.InetSocketAddress;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -50,10 +51,6 @@ final class LauncherPorts implements BeforeAllCallback, BeforeEachCallback, Afte
     /// Returns whether the launcher can have the port. Other tests listen on the same ports at other
     /// loopback addresses, so this method must not try the wildcard address.
     static boolean isFree(int port) {
-        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-            return socket.isBound();
-        } catch (IOException e) {
-            return false;
-        }
+        return PortProbe.isFree(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
     }
 }

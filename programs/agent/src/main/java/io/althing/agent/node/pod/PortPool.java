@@ -3,9 +3,9 @@ package io.althing.agent.node.pod;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.feature.kubernetes.object.AssignedPorts;
+import io.althing.platform.endpoint.PortProbe;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -77,16 +77,7 @@ public final class PortPool {
 
     @GuardedBy("this")
     private boolean isFree(int port) {
-        if (assigned.contains(port)) {
-            return false;
-        }
-        try (var socket = new Socket()) {
-            socket.setReuseAddress(true);
-            socket.bind(new InetSocketAddress(port));
-            return true;
-        } catch (IOException _) {
-            return false;
-        }
+        return !assigned.contains(port) && PortProbe.isFree(new InetSocketAddress(port));
     }
 
     synchronized void release(Collection<Integer> ports) {
