@@ -64,8 +64,10 @@ record HeapGrowth(GarbageCollectorMXBean young, MemoryPoolMXBean old, ScheduledE
         // young generation, and the JVM would allocate in the old generation from then on. The second collection,
         // below, moves those objects.
         System.gc();
-        long liveBytes =
-                ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+        // The current usage would include the garbage that other threads have created since the collection.
+        long liveBytes = ManagementFactory.getMemoryPoolMXBeans().stream()
+                .mapToLong(pool -> pool.getCollectionUsage() instanceof MemoryUsage after ? after.getUsed() : 0)
+                .sum();
         long freePercent = Math.clamp(100 - 100 * liveBytes / wantedBytes, 0, 99);
         var options = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
         String least = options.getVMOption("MinHeapFreeRatio").getValue();

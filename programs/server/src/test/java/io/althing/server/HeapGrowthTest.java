@@ -68,7 +68,8 @@ class HeapGrowthTest {
     @Timeout(120)
     void loadEnlargesTheYoungGenerationAndLeavesNoGarbageInTheOldOne() throws Exception {
         String[] mib = outputOf(BusyProgram.class, "-XX:+UseSerialGC").split(" ", -1);
-        assertThat(Integer.parseInt(mib[0])).as("eden, MiB").isGreaterThanOrEqualTo(64);
+        // An old generation of 256 MiB comes with an eden of 102 MiB.
+        assertThat(Integer.parseInt(mib[0])).as("eden, MiB").isGreaterThanOrEqualTo(90);
         assertThat(Integer.parseInt(mib[1])).as("in the old generation, MiB").isLessThan(64);
     }
 }
