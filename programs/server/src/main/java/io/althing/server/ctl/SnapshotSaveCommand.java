@@ -11,6 +11,7 @@ import io.althing.client.admin.Snapshot;
 import io.althing.protocol.etcd.snapshot.EncryptedSnapshot;
 import io.althing.protocol.etcd.snapshot.SnapshotFile;
 import io.althing.protocol.etcd.snapshot.SnapshotSummary;
+import io.althing.store.engine.DurableFiles;
 import io.althing.store.engine.FileErrors;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -18,7 +19,6 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
@@ -47,7 +47,7 @@ final class SnapshotSaveCommand extends CtlCommand {
         try {
             receive(althing, part);
             SnapshotFile.verify(part);
-            Files.move(part, file.get(), StandardCopyOption.ATOMIC_MOVE);
+            DurableFiles.move(part, file.get().toAbsolutePath());
         } finally {
             Files.deleteIfExists(part);
         }

@@ -4,8 +4,8 @@ import io.althing.journal.JournalException;
 import io.althing.journal.SegmentReader;
 import io.althing.raft.log.LogEntry;
 import io.althing.raft.log.LogPosition;
+import io.althing.store.engine.DurableFiles;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -41,14 +41,8 @@ record MergedJournals(List<Path> dataDirectories) {
                 }
             }
             // The links must survive a loss of power.
-            sync(kept);
-            sync(data);
-        }
-    }
-
-    private static void sync(Path folder) throws IOException {
-        try (FileChannel channel = FileChannel.open(folder)) {
-            channel.force(true);
+            DurableFiles.sync(kept);
+            DurableFiles.sync(data);
         }
     }
 
