@@ -187,9 +187,9 @@ final class KeyedWork {
     }
 
     /// Keeps a running key from being handed out again before some time. If the key is added in the
-    /// meantime, it waits until then.
+    /// meantime, it waits until then. Of several times, the latest counts.
     void rest(ObjectKey key, long untilMillis) {
-        restsUntilMillis.put(key, untilMillis);
+        restsUntilMillis.merge(key, untilMillis, Math::max);
     }
 
     /// Moves the retry of a key whose reconcile was too expensive to the end of the back-off,

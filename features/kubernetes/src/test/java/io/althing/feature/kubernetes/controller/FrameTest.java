@@ -76,6 +76,8 @@ class FrameTest {
         assertThat(work.take(0)).isEqualTo(KEY);
         work.add(KEY);
         work.rest(KEY, 500);
+        // The longer of two rests counts.
+        work.rest(KEY, 300);
         work.end(KEY, false, 0);
         work.add(KEY);
         work.add(other);

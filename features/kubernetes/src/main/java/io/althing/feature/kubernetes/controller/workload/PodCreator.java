@@ -31,6 +31,9 @@ public final class PodCreator {
     /// The work for a pod is estimated as the memory of its template plus this much.
     private static final int POD_OVERHEAD_BYTES = 8 << 10;
 
+    /// A very small pod needs as many writes and events as a typical one, so it counts as this much.
+    private static final int POD_BYTES_MIN = 40 << 10;
+
     /// An owner gets pods at full speed until they add up to this size.
     private static final int BURST_BYTES = 8 << 20;
 
@@ -81,8 +84,7 @@ public final class PodCreator {
         return Owners.adopt(pod, owner);
     }
 
-    /// Names and creates pods, and records events about their owner. An owner with many pods then
-    /// rests, because one small request can ask for any number of them.
+    /// Names and creates pods, and records events about their owner. Then it calls [#rest].
     public CompletableFuture<?> create(JsonNode owner, List<ObjectNode> pods) {
         CompletableFuture<?> last = completedFuture(null);
         for (int from = 0; from < pods.size(); from = 2 * from + 1) {
@@ -90,10 +92,12 @@ public final class PodCreator {
             last = last.thenCompose(_ -> CompletableFuture.allOf(
                     batch.stream().map(pod -> createOne(owner, pod)).toArray(CompletableFuture<?>[]::new)));
         }
-        return pods.isEmpty() ? last : last.thenRun(() -> rest(owner, pods.size()));
+        return last.thenRun(() -> rest(owner, pods.size()));
     }
 
-    private void rest(JsonNode owner, int created) {
+    /// Delays the next reconcile of an owner with many pods, because one small request can ask for
+    /// any number of them. Each reconcile reads them all, even if it creates none.
+    void rest(JsonNode owner, int created) {
         String uid = Metadata.uid(owner);
         if (context.stored().keyOfUid(uid) instanceof ObjectKey key) {
             int all = context.stored().countTagged(PODS, key.namespace(), ObjectTags.controller(uid));
@@ -101,11 +105,11 @@ public final class PodCreator {
         }
     }
 
-    /// Returns how long an owner rests after a reconcile has created pods.
+    /// Returns how long an owner rests after a reconcile.
     ///
     /// @param all the number of the owner's pods, including the new ones
     static long restMillis(long templateBytes, int created, int all) {
-        long podBytes = templateBytes + POD_OVERHEAD_BYTES;
+        long podBytes = Math.max(POD_BYTES_MIN, templateBytes + POD_OVERHEAD_BYTES);
         return all * podBytes <= BURST_BYTES
                 ? 0
                 : created * podBytes / CREATED_BYTES_PER_MILLI + all * podBytes / READ_BYTES_PER_MILLI;

@@ -86,7 +86,7 @@ public final class ReplicaSetReconciler implements ObjectReconciler {
                         Stream.generate(() -> PodCreator.fromTemplate(set, "-"))
                                 .limit(count)
                                 .toList())
-                : remove(set, count);
+                : remove(set, count).thenRun(() -> creator.rest(set, 0));
         return change.handle((_, failure) -> {
                     if (failure == null) {
                         return context.run(key, set, statusPlan(set, "", ""));
