@@ -56,6 +56,7 @@ class TestHarnessRulesTest {
                         "BareEnvironmentTest",
                         "HeapGrowthTest",
                         "ImmediateExitTest",
+                        "PrerequisitesTest",
                         "LargeJournalTest",
                         "LauncherCommandsTest",
                         "ProcessRuntimeTest",
