@@ -13,29 +13,32 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
-/// A TCP proxy in front of one member's peer port. It reads the connecting member's peer URL from
+/// A TCP proxy in front of one port of a member. It reads the connecting member's peer URL from
 /// the hello message, to find out which link's network conditions apply.
 final class MemberProxy implements AutoCloseable {
     private static final int HELLO_BYTES_MAX = 8 * 1024;
     private static final int DIAL_MILLIS = 2_000;
 
-    private final NetworkProxy networkProxy;
-    private final int member;
+    /// The routes of a connection to the member, and back.
+    record Routes(ProxyRoute there, ProxyRoute back) {}
+
+    private final Function<String, Routes> routesOfUrl;
     private final int hiddenPort;
     private final ServerSocket serverSocket;
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
     private volatile boolean isClosed;
 
-    MemberProxy(NetworkProxy networkProxy, int member, int hiddenPort) throws IOException {
-        this.networkProxy = networkProxy;
-        this.member = member;
+    /// @param routesOfUrl gets the peer URL of the connecting member, or an empty text for a client
+    MemberProxy(Function<String, Routes> routesOfUrl, int hiddenPort) throws IOException {
+        this.routesOfUrl = routesOfUrl;
         this.hiddenPort = hiddenPort;
         this.serverSocket = new ServerSocket(0, 128, InetAddress.getLoopbackAddress());
     }
 
-    int port() {
-        return serverSocket.getLocalPort();
+    String url() {
+        return "http://127.0.0.1:" + serverSocket.getLocalPort();
     }
 
     @SuppressWarnings("ThreadPriorityCheck") // The yield only keeps a failing loop from using a whole core.
@@ -60,11 +63,9 @@ final class MemberProxy implements AutoCloseable {
             dialler.setTcpNoDelay(true);
             var received = new BufferedInputStream(dialler.getInputStream());
             received.mark(HELLO_BYTES_MAX);
-            int from = dialler(received);
+            Routes routes = routesOfUrl.apply(readPeerUrl(received));
             received.reset();
-            ProxyRoute there = from < 0 ? new ProxyRoute() : networkProxy.route(from, member);
-            ProxyRoute back = from < 0 ? new ProxyRoute() : networkProxy.route(member, from);
-            if (isRefused(there) || isRefused(back)) {
+            if (isRefused(routes.there) || isRefused(routes.back)) {
                 drop(dialler);
                 return;
             }
@@ -77,8 +78,8 @@ final class MemberProxy implements AutoCloseable {
                 drop(target);
             };
             long seed = 31L * target.getLocalPort() + dialler.getPort();
-            new ProxyStream(there, received, target.getOutputStream(), hangUp, seed).start();
-            new ProxyStream(back, target.getInputStream(), dialler.getOutputStream(), hangUp, ~seed).start();
+            new ProxyStream(routes.there, received, target.getOutputStream(), hangUp, seed).start();
+            new ProxyStream(routes.back, target.getInputStream(), dialler.getOutputStream(), hangUp, ~seed).start();
         } catch (IOException | IllegalArgumentException e) {
             // The member is down, or the hello is not valid: the connection is closed.
             drop(dialler);
@@ -89,8 +90,8 @@ final class MemberProxy implements AutoCloseable {
         return route.conditions().delivery() == NetworkConditions.Delivery.REFUSED;
     }
 
-    /// Reads the hello message, and returns the member that has sent it. Returns -1 for another greeting.
-    private int dialler(InputStream in) throws IOException {
+    /// Reads the hello message, and returns its peer URL. The result is empty for another greeting.
+    private static String readPeerUrl(InputStream in) throws IOException {
         byte[] bytes = new byte[HELLO_BYTES_MAX];
         int length = 0;
         while (length < bytes.length) {
@@ -104,12 +105,10 @@ final class MemberProxy implements AutoCloseable {
                 break;
             }
             if (length >= Long.BYTES && HandshakeRequest.decode(seen) instanceof HandshakeRequest hello) {
-                return hello.urls().isEmpty()
-                        ? -1
-                        : networkProxy.member(hello.urls().getFirst());
+                return hello.urls().isEmpty() ? "" : hello.urls().getFirst();
             }
         }
-        return -1;
+        return "";
     }
 
     private void keep(Socket socket) {
@@ -121,7 +120,11 @@ final class MemberProxy implements AutoCloseable {
 
     private void drop(Socket socket) {
         sockets.remove(socket);
-        SiteLink.drop(socket);
+        try {
+            socket.close();
+        } catch (IOException _) {
+            // Nothing more can be done with it.
+        }
     }
 
     @Override
@@ -130,7 +133,7 @@ final class MemberProxy implements AutoCloseable {
         try {
             serverSocket.close();
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot close the proxy of member " + member, e);
+            throw new UncheckedIOException("cannot close the proxy of port " + hiddenPort, e);
         }
         sockets.forEach(this::drop);
     }

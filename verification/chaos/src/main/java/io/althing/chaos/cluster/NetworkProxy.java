@@ -21,8 +21,9 @@ public final class NetworkProxy implements AutoCloseable {
             proxyRoutes.add(row);
         }
         try {
-            for (int to = 0; to < hiddenPorts.size(); to++) {
-                memberProxies.add(new MemberProxy(this, to, hiddenPorts.get(to)));
+            for (int port : hiddenPorts) {
+                int to = memberProxies.size();
+                memberProxies.add(new MemberProxy(url -> routes(url, to), port));
             }
         } catch (IOException e) {
             close();
@@ -33,17 +34,15 @@ public final class NetworkProxy implements AutoCloseable {
 
     /// Returns the URL of the member's proxy, at which the other members reach it.
     public String url(int member) {
-        return "http://127.0.0.1:" + memberProxies.get(member).port();
+        return memberProxies.get(member).url();
     }
 
-    /// Returns the index of the member with this URL, or -1 if there is none.
-    int member(String url) {
-        for (int i = 0; i < memberProxies.size(); i++) {
-            if (url(i).equals(url)) {
-                return i;
-            }
-        }
-        return -1;
+    /// Returns the routes between two members. A connection from an unknown URL gets no faults.
+    private MemberProxy.Routes routes(String fromUrl, int to) {
+        int from = memberProxies.stream().map(MemberProxy::url).toList().indexOf(fromUrl);
+        return from < 0
+                ? new MemberProxy.Routes(new ProxyRoute(), new ProxyRoute())
+                : new MemberProxy.Routes(route(from, to), route(to, from));
     }
 
     ProxyRoute route(int from, int to) {
