@@ -57,6 +57,9 @@ record LockHistory(
         Checks.require(
                 lockLogCheck.end(granted.lockHold()) > 0,
                 () -> "a client was granted what the log does not contain: " + granted);
+        Checks.require(
+                !lockLogCheck.wasGrantedAgain(granted.lockHold()),
+                () -> "a request was granted a second time, although its client knew of the first: " + granted);
     }
 
     /// Checks that a client that found its grant safe really held it at that moment, according to

@@ -46,7 +46,8 @@ final class LockLogCheck {
     private final Map<ContendedResource, Long> greatest = new EnumMap<>(ContendedResource.class);
     private final Map<ContendedResource, Long> servedPlaces = new EnumMap<>(ContendedResource.class);
     private final Set<String> came = new HashSet<>();
-    private final Set<String> held = new HashSet<>();
+    private final Map<String, LockHold> held = new HashMap<>();
+    private final Set<LockHold> grantedAgain = new HashSet<>();
     private final Map<LockHold, Long> ends = new HashMap<>();
     private final Map<Long, Long> sessionEnds = new HashMap<>();
     private List<Wait> waits = new ArrayList<>();
@@ -84,6 +85,12 @@ final class LockLogCheck {
     /// existed. If several holds of a session share a token, the one that ends last counts.
     long end(LockHold lockHold) {
         return ends.getOrDefault(lockHold, 0L);
+    }
+
+    /// Returns whether the owner of a hold got the resource again. The SDK asks for that only if a
+    /// time-limited grant expired before the owner learned of it.
+    boolean wasGrantedAgain(LockHold lockHold) {
+        return grantedAgain.contains(lockHold);
     }
 
     /// Returns the revision at which a session ended, or [#OPEN] if its end has not been seen.
@@ -177,7 +184,7 @@ final class LockLogCheck {
             boolean isNew = before.inLine().stream().noneMatch(known -> known.equals(each));
             Checks.require(
                     !isNew
-                            || came.add(name(what, each.ownerId())) && !held.contains(name(what, each.ownerId()))
+                            || came.add(name(what, each.ownerId())) && !held.containsKey(name(what, each.ownerId()))
                             || mayComeAgain(what, each.ownerId()),
                     () -> each.ownerId() + " enters the queue of " + what.label() + " at revision " + revision
                             + ", though it was in the queue before");
@@ -185,7 +192,7 @@ final class LockLogCheck {
     }
 
     private boolean mayComeAgain(ContendedResource what, OwnerId who) {
-        return what == ContendedResource.LIMITED && held.contains(name(what, who));
+        return what == ContendedResource.LIMITED && held.containsKey(name(what, who));
     }
 
     private static String name(ContendedResource what, OwnerId who) {
@@ -234,10 +241,13 @@ final class LockLogCheck {
                 () -> "the token of " + holder + " does not grow: " + what.label() + " was at " + last
                         + " before revision " + revision);
         greatest.put(what, revision);
-        // The SDK requests a time-limited grant again if it expired before the owner learned of it.
-        Checks.require(
-                held.add(name(what, holder.ownerId())) || mayComeAgain(what, holder.ownerId()),
-                () -> holder.ownerId() + " is granted " + what.label() + " a second time at revision " + revision);
+        var hold = new LockHold(what, holder.ownerId().session(), holder.token());
+        if (held.put(name(what, holder.ownerId()), hold) instanceof LockHold earlier) {
+            Checks.require(
+                    what == ContendedResource.LIMITED,
+                    () -> holder.ownerId() + " is granted " + what.label() + " a second time at revision " + revision);
+            grantedAgain.add(earlier);
+        }
     }
 
     /// Checks that a new holder was next in the queue. Only an unfair lock may be granted to a new

@@ -86,6 +86,19 @@ class LockHistoryTest {
     }
 
     @Test
+    void aGrantWithAHoldLimitMayBeRepeatedOnlyIfItsClientNeverLearnedOfIt() {
+        ContendedResource what = ContendedResource.LIMITED;
+        LockHold earlier = lockScenario.acquire(3, what).hold(3, what);
+        LockHold later = lockScenario.release(3, what).acquire(3, what).hold(3, what);
+        lockScenario.release(3, what);
+        granted(later, at(later.token()));
+        check();
+
+        granted(earlier, at(earlier.token()));
+        assertThatThrownBy(this::check).hasMessageContaining("granted a second time");
+    }
+
+    @Test
     void aGrantMissingInTheLogIsFound() {
         granted(new LockHold(ContendedResource.FAIR, 1, first.token() + 1), at(handedOver));
         assertThatThrownBy(this::check).hasMessageContaining("what the log does not contain");
