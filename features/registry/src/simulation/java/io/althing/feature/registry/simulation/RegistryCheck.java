@@ -165,9 +165,21 @@ public final class RegistryCheck {
         List<Check> checks = view.checks().stream().map(Registered::value).toList();
         instances().forEach(instance -> checkInstance(instance, checks));
         if (atNanos < observations.clearedNanos()) {
-            before.forEach(instance -> checkOwner(instance, atNanos));
+            long revision = keyEvents.getFirst().pair().modRevision();
+            before.stream()
+                    .filter(instance -> !isDeletedByRequest(instance, revision))
+                    .forEach(instance -> checkOwner(instance, atNanos));
             view.checks().stream().filter(each -> isNew(keyEvents, each)).forEach(each -> checkTime(each, atNanos));
         }
+    }
+
+    /// Returns whether a client's unconditional deletion of the instance was confirmed at this revision.
+    /// Such a request can arrive late, when the client has registered the name again with a new lease.
+    private boolean isDeletedByRequest(ServiceInstance instance, long revision) {
+        var deletion =
+                new RegistryOperation.DeleteInstance(instance.definition().id(), RegistryOperation.ANY);
+        return confirmed.getOrDefault(revision, List.of()).stream()
+                .anyMatch(request -> request.operations().contains(deletion));
     }
 
     private static void checkInstance(ServiceInstance instance, List<Check> checks) {
