@@ -37,8 +37,12 @@ import io.etcd.jetcd.api.DefragmentRequest;
 import io.etcd.jetcd.api.MaintenanceGrpc;
 import io.etcd.jetcd.api.Permission;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
+import io.grpc.stub.ServerCalls;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -113,6 +117,51 @@ class AuditServiceTest {
         var places = new ArrayList<Long>();
         audit().export(ExportAuditRequest.getDefaultInstance()).forEachRemaining(each -> places.add(each.getPlace()));
         assertThat(places).isEqualTo(LongStream.rangeClosed(1, 2_000).boxed().toList());
+    }
+
+    /// A real client rarely hits this moment, so the test takes the place of gRPC's transport.
+    @Test
+    void anExportThatIsCancelledJustBeforeARecordIsNoDefect() {
+        addUser("ann");
+        var listener = new CompletableFuture<ServerCall.Listener<ExportAuditRequest>>();
+        var closed = new CompletableFuture<Status>();
+        var call = new ServerCall<ExportAuditRequest, AuditRecord>() {
+            @Override
+            public boolean isReady() {
+                listener.join().onCancel();
+                return true;
+            }
+
+            @Override
+            public void close(Status status, Metadata trailers) {
+                closed.complete(status);
+            }
+
+            @Override
+            public MethodDescriptor<ExportAuditRequest, AuditRecord> getMethodDescriptor() {
+                return AuditGrpc.getExportMethod();
+            }
+
+            @Override
+            public boolean isCancelled() {
+                return false;
+            }
+
+            @Override
+            public void request(int messages) {}
+
+            @Override
+            public void sendHeaders(Metadata headers) {}
+
+            @Override
+            public void sendMessage(AuditRecord message) {}
+        };
+        var service =
+                new AuditService(fixture.member(), Thread.ofPlatform().daemon().factory());
+        listener.complete(ServerCalls.asyncServerStreamingCall(service::export).startCall(call, new Metadata()));
+        listener.join().onMessage(ExportAuditRequest.getDefaultInstance());
+        listener.join().onHalfClose();
+        assertThat(closed.join()).extracting(Status::getCode).isEqualTo(Status.Code.CANCELLED);
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.althing.platform.state.RefusalException;
 import io.althing.store.command.CommandResult.Failure;
 import io.althing.store.command.MemoryBudget;
 import io.althing.store.data.WorkBudget;
+import io.althing.store.engine.EngineClosedException;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -114,6 +115,7 @@ public final class RequestErrors {
             case WorkBudget.Exceeded exceeded -> of(Failure.of(exceeded.excess()));
             case MemoryBudget.Refused refused -> of(refused.failure());
             case CancellationException _ -> of(Failure.CANCELLED);
+            case EngineClosedException _ -> serverStopped();
             default -> defect(failure);
         };
     }

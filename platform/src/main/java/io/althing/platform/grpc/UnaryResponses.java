@@ -10,6 +10,7 @@ import io.althing.store.StoreView;
 import io.althing.store.auth.Caller;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.MemoryBudget;
+import io.althing.store.engine.EngineClosedException;
 import io.althing.store.memory.MemoryLease;
 import io.althing.store.memory.MemoryPool;
 import io.grpc.StatusRuntimeException;
@@ -80,15 +81,15 @@ public final class UnaryResponses {
         call.onCompleted();
     }
 
-    /// Runs `request`. If it throws a [RefusalException] or a [RequestException], or if a lease
-    /// refuses memory, fails the call with that error.
+    /// Runs `request`. If it throws a [RefusalException] or a [RequestException], if a lease refuses
+    /// memory, or if the store was closed or the call cancelled, fails the call with that error.
     public static void checked(StreamObserver<?> call, Runnable request) {
         try {
             request.run();
         } catch (StatusRuntimeException cancelled) {
             // gRPC throws this when a service writes to a stream that its client has cancelled.
             call.onError(cancelled);
-        } catch (RefusalException | RequestException | MemoryBudget.Refused e) {
+        } catch (RefusalException | RequestException | MemoryBudget.Refused | EngineClosedException e) {
             call.onError(RequestErrors.of(e));
         }
     }
@@ -98,7 +99,7 @@ public final class UnaryResponses {
         CompletableFuture<T> result;
         try {
             result = request.get();
-        } catch (IllegalArgumentException | RefusalException | RequestException e) {
+        } catch (IllegalArgumentException | RefusalException | RequestException | EngineClosedException e) {
             call.onError(RequestErrors.of(e));
             return;
         }

@@ -7,7 +7,6 @@ import io.althing.api.v1.ExportAuditRequest;
 import io.althing.api.v1.ListAuditRequest;
 import io.althing.api.v1.ListAuditResponse;
 import io.althing.node.Member;
-import io.althing.node.Outcome;
 import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.RequestErrors;
@@ -20,7 +19,6 @@ import io.althing.store.auth.Caller;
 import io.althing.store.auth.Team;
 import io.althing.store.command.CommandResult.Failure;
 import io.althing.store.data.Limit;
-import io.althing.store.engine.EngineClosedException;
 import io.althing.store.memory.HeapShare;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -149,13 +147,8 @@ final class AuditService extends AuditGrpc.AuditImplBase {
                             && place >= store.auditLog().startOfTeam(team).place();
             RequestErrors.throwIfFailed(own.isEmpty() || caller.isAnonymous() ? failure : null);
             CompletableFuture<Boolean> done = reads.submit(caller, 0, () -> {
-                try {
-                    reader.accept(store, isVisible);
-                    return true;
-                } catch (EngineClosedException _) {
-                    // The store was closed, or replaced by a newer one.
-                    throw RequestErrors.of(Outcome.Reason.STOPPED);
-                }
+                UnaryResponses.checked(call, () -> reader.accept(store, isVisible));
+                return true;
             });
             Background.logFailure(done.exceptionally(error -> {
                 call.onError(RequestErrors.of(error));

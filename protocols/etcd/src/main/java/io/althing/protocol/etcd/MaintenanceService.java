@@ -20,7 +20,6 @@ import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.data.StoreSize;
-import io.althing.store.engine.EngineClosedException;
 import io.etcd.jetcd.api.AlarmMember;
 import io.etcd.jetcd.api.AlarmRequest;
 import io.etcd.jetcd.api.AlarmResponse;
@@ -154,14 +153,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
 
     private void runInBackground(StreamObserver<?> call, Runnable task) {
         try {
-            backgroundExecutor.execute(() -> {
-                try {
-                    task.run();
-                } catch (EngineClosedException _) {
-                    // The store was closed, or replaced by a newer one.
-                    call.onError(RequestErrors.of(Outcome.Reason.STOPPED));
-                }
-            });
+            backgroundExecutor.execute(() -> UnaryResponses.checked(call, task));
         } catch (RejectedExecutionException _) {
             throw RequestErrors.of(Outcome.Reason.OVERLOADED);
         }
