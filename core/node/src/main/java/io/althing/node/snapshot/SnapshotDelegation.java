@@ -102,7 +102,9 @@ public final class SnapshotDelegation {
 
     /// Reports the progress of accepted transfers, and fails delegated ones without reports.
     public void tick(SnapshotSender sender, long nowNanos) {
-        for (MemberId to : accepted.keySet()) {
+        for (MemberId to : List.copyOf(accepted.keySet())) {
+            // The leader may still reach this peer and need it for a majority, but sends it no entries meanwhile.
+            sender.failIfUnreachable(to);
             reportProgress(to, sender.indexInProgress(to), SnapshotStatus.UNDER_WAY);
         }
         for (MemberId to : List.copyOf(delegated.keySet())) {

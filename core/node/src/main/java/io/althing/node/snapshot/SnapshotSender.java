@@ -194,6 +194,14 @@ public final class SnapshotSender {
         sendAll();
     }
 
+    /// Fails the transfer to a peer that has stopped responding, without waiting for it to return.
+    void failIfUnreachable(MemberId to) {
+        Transfer transfer = transfers.get(to);
+        if (transfer != null && clock.nanoTime() - transfer.progressAtNanos >= NO_RESPONSE_NANOS) {
+            end(to, false);
+        }
+    }
+
     private void resend(MemberId to, Transfer transfer) {
         if (!transfer.copy.isAcknowledged()) {
             messageSender.send(to, transfer.begin);
