@@ -3,6 +3,7 @@ package io.althing.protocol.seata;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.protocol.seata.wire.Frame;
+import io.althing.store.memory.HeapShare;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -83,6 +84,44 @@ class LargeBranchesTest {
         assertThat(List.of(one.receive(), other.receive()))
                 .extracting(each -> ((BranchRegisterResponse) each.message()).getResultCode())
                 .containsExactlyInAnyOrder(ResultCode.Success, ResultCode.Failed);
+    }
+
+    @Test
+    void aBranchLocksNoFurtherRowsAfterItsClientHasLeft() throws IOException {
+        String abandoned = begin();
+        String longer = begin();
+        String rows = rows("left", IntStream.rangeClosed(FIRST, 49_999));
+        one.send(Frame.Type.REQUEST, 1_000, branch(new BranchRegisterRequest(), abandoned, rows));
+        one.close();
+
+        // The parts of both branches would alternate, so the first would be complete before one of twice its size.
+        assertThat(register(longer, rows("stayed", IntStream.range(0, 80_000))).getResultCode())
+                .isEqualTo(ResultCode.Success);
+
+        assertThat(isFree(longer, "left:49999")).isTrue();
+    }
+
+    @Test
+    void theNamesOfLocksCountAsMemoryOfTheirRequest() throws IOException {
+        var pool = server.context.member().memory(HeapShare.WORK).limit(8 << 20, Long.MAX_VALUE);
+        String xid = begin();
+        // This request has 20 kB, but each name repeats the table, so the names have 4 MB.
+        String rows = rows("t".repeat(900), IntStream.range(0, 4_000));
+        try (var taken = pool.open("another user")) {
+            taken.resize(4 << 20);
+
+            assertThat(register(xid, rows).getMsg()).contains("too many requests");
+            assertThat(register(xid, "small:1").getResultCode()).isEqualTo(ResultCode.Success);
+        }
+
+        // Each of these fits only if the one before it has released its memory.
+        assertThat(isFree(begin(), rows)).isTrue();
+        assertThat(register(xid, rows).getResultCode()).isEqualTo(ResultCode.Success);
+        assertThat(register(xid, rows).getResultCode()).isEqualTo(ResultCode.Success);
+    }
+
+    private BranchRegisterResponse register(String xid, String rows) throws IOException {
+        return other.call(branch(new BranchRegisterRequest(), xid, rows));
     }
 
     private static String rows(String table, IntStream rows) {

@@ -137,7 +137,7 @@ public final class ClientConnectionHandler extends SimpleChannelInboundHandler<F
                     new IllegalArgumentException("the client has sent a request before its registration"));
         }
         Caller caller = environment.authenticator().of(client);
-        var sender = new Client(name, serviceGroup, client.address(), memberAddress, caller);
+        var sender = new Client(name, serviceGroup, client.address(), memberAddress, caller, this::isOpen);
         client.meter().admit(caller);
         long pauseNanos = client.meter().wholePauseNanos();
         if (pauseNanos == 0) {

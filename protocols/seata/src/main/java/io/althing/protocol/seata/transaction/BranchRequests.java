@@ -5,14 +5,17 @@ import io.althing.feature.transactions.state.model.BranchCall;
 import io.althing.feature.transactions.state.model.BranchSpec;
 import io.althing.feature.transactions.state.model.TransactionKind;
 import io.althing.node.Member;
+import io.althing.node.Outcome;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.read.ReadPermission;
 import io.althing.store.data.Bytes;
+import io.althing.store.memory.HeapShare;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.apache.seata.core.exception.TransactionExceptionCode;
 import org.apache.seata.core.model.BranchStatus;
@@ -49,7 +52,7 @@ final class BranchRequests {
         String xid = text(request.getXid());
         var added = request.getBranchType() == BranchType.SAGA
                 ? requireSaga(client, xid)
-                : rows(request).thenCompose(locks -> add(client, id, request, locks));
+                : withLocks(client, request, locks -> add(client, id, request, locks));
         return added.handle((_, failure) -> {
             var response = new BranchRegisterResponse();
             if (failure == null) {
@@ -70,9 +73,25 @@ final class BranchRequests {
         });
     }
 
-    private static CompletableFuture<List<String>> rows(BranchRegisterRequest request) {
-        return CompletableFuture.completedFuture(request)
-                .thenApply(each -> RowLocks.of(text(each.getResourceId()), each.getLockKey()));
+    /// Runs work with the names of the request's row locks, once their memory is reserved.
+    private <T> CompletableFuture<T> withLocks(
+            Client client, BranchRegisterRequest request, Function<List<String>, CompletableFuture<T>> work) {
+        var locks = new RowLocks(text(request.getResourceId()), text(request.getLockKey()));
+        long bytes = locks.estimatedBytes();
+        var memory = member.memory(HeapShare.WORK).open(client.caller());
+        return log.retries()
+                .whileOverloaded(() -> memory.tryGrowTo(bytes)
+                        ? requireConnection(client)
+                        : CompletableFuture.failedFuture(RequestErrors.of(Outcome.Reason.OVERLOADED)))
+                .thenCompose(_ -> work.apply(locks.names()))
+                .whenComplete((_, _) -> memory.close());
+    }
+
+    /// Fails if the client has left. It then never learns of its branch, so it needs no further locks.
+    private static CompletableFuture<Void> requireConnection(Client client) {
+        return client.isConnected().getAsBoolean()
+                ? CompletableFuture.completedFuture(null)
+                : CompletableFuture.failedFuture(ErrorKind.CANCELLED.because("the client has disconnected"));
     }
 
     /// Adds the branch and acquires its row locks. Many rows are locked in parts, each part in its
@@ -96,6 +115,7 @@ final class BranchRequests {
         }
         var rows = new BranchSpec(id + "-rows-" + to, List.of(), null, null, Bytes.EMPTY, part);
         return log.write(client, () -> new TransactionOperation.AddBranch(xid, rows))
+                .thenCompose(_ -> requireConnection(client))
                 .thenComposeAsync(_ -> addFrom(to, client, id, request, locks), executor);
     }
 
@@ -165,14 +185,7 @@ final class BranchRequests {
     /// Responds whether the rows are lockable, which means that no other transaction has locked any
     /// of them.
     CompletableFuture<GlobalLockQueryResponse> queryLocks(Client client, BranchRegisterRequest request) {
-        return rows(request)
-                .thenCompose(locks -> log.read(client, reader -> {
-                    reader.resourceKeys(locks)
-                            .forEach(key -> log.access().state().require(client.caller(), ReadPermission.of(key)));
-                    return locks.stream()
-                            .map(reader::lockOwner)
-                            .allMatch(owner -> owner == null || owner.id().equals(request.getXid()));
-                }))
+        return withLocks(client, request, locks -> areFree(client, request.getXid(), locks))
                 .handle((isFree, failure) -> {
                     var response = new GlobalLockQueryResponse();
                     if (failure != null) {
@@ -184,5 +197,15 @@ final class BranchRequests {
                     response.setLockable(isFree);
                     return response;
                 });
+    }
+
+    private CompletableFuture<Boolean> areFree(Client client, String xid, List<String> locks) {
+        return log.read(client, reader -> {
+            reader.resourceKeys(locks)
+                    .forEach(key -> log.access().state().require(client.caller(), ReadPermission.of(key)));
+            return locks.stream()
+                    .map(reader::lockOwner)
+                    .allMatch(owner -> owner == null || owner.id().equals(xid));
+        });
     }
 }

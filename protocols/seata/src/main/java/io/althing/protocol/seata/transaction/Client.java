@@ -1,6 +1,7 @@
 package io.althing.protocol.seata.transaction;
 
 import io.althing.store.auth.Caller;
+import java.util.function.BooleanSupplier;
 
 /// Describes the client that sent a request.
 ///
@@ -8,4 +9,11 @@ import io.althing.store.auth.Caller;
 /// @param group the client's transaction service group
 /// @param address the client's IP address
 /// @param memberAddress the address at which the client reaches this member, as `host:port`
-public record Client(String application, String group, String address, String memberAddress, Caller caller) {}
+/// @param isConnected whether the connection of the request is still open
+public record Client(
+        String application,
+        String group,
+        String address,
+        String memberAddress,
+        Caller caller,
+        BooleanSupplier isConnected) {}

@@ -5,41 +5,47 @@ import io.althing.feature.transactions.state.model.BranchSpec;
 import io.althing.feature.transactions.state.model.Transaction;
 import io.althing.store.data.Limit;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
-/// Computes the lock names of the database rows that a branch changes.
-final class RowLocks {
+/// The locks of the database rows that a branch changes.
+///
+/// @param keys tables with the primary keys of their rows, such as `account:1,2;stock:7`; may be empty
+record RowLocks(String resource, String keys) {
     @Limit(of = "rows that one branch of Seata locks or asks for", per = Limit.Per.REQUEST)
     private static final int ROWS_MAX = 100_000;
 
-    private RowLocks() {}
+    private static final int OVERHEAD_BYTES_PER_NAME = 64;
+
+    /// Estimates the memory of [#names]. It far exceeds that of the keys, as each name repeats its resource and table.
+    long estimatedBytes() {
+        long bytes = keys.length();
+        for (String table : keys.split(";", ROWS_MAX)) {
+            long rows = 1 + table.chars().filter(each -> each == ',').count();
+            bytes += rows * (OVERHEAD_BYTES_PER_NAME + resource.length() + table.indexOf(':'));
+        }
+        return bytes;
+    }
 
     /// Returns the lock name of each row. The names are the same as in Seata's server.
     ///
-    /// @param keys tables with the primary keys of their rows, such as `account:1,2;stock:7`; null
-    ///     or empty if there are no rows
     /// @throws IllegalArgumentException if there are too many rows, or a name is too long
-    static List<String> of(String resource, @Nullable String keys) {
+    List<String> names() {
+        if (keys.chars().filter(each -> each == ',' || each == ';').count() >= ROWS_MAX) {
+            throw new IllegalArgumentException(
+                    "a local transaction can lock at most " + ROWS_MAX + " rows: change fewer rows at once");
+        }
         var locks = new LinkedHashSet<String>();
-        if (keys != null) {
-            if (keys.chars().filter(each -> each == ',' || each == ';').count() >= ROWS_MAX) {
-                throw new IllegalArgumentException(
-                        "a local transaction can lock at most " + ROWS_MAX + " rows: change fewer rows at once");
-            }
-            for (String table : keys.split(";", -1)) {
-                int colon = table.indexOf(':');
-                for (String row : table.substring(colon + 1).split(",", -1)) {
-                    if (colon > 0 && !row.isBlank()) {
-                        locks.add(checked(
-                                String.join(BranchSpec.LOCK_SEPARATOR, resource, table.substring(0, colon), row)));
-                    }
+        for (String table : keys.split(";", -1)) {
+            int colon = table.indexOf(':');
+            for (String row : table.substring(colon + 1).split(",", -1)) {
+                if (colon > 0 && !row.isBlank()) {
+                    locks.add(
+                            checked(String.join(BranchSpec.LOCK_SEPARATOR, resource, table.substring(0, colon), row)));
                 }
             }
         }
-        return new ArrayList<>(locks);
+        return List.copyOf(locks);
     }
 
     private static String checked(String lock) {
