@@ -10,6 +10,7 @@ import io.althing.platform.ProtocolContext;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.read.ReadPermission;
+import io.althing.protocol.seata.transaction.RowLocks.Row;
 import io.althing.store.data.Bytes;
 import io.althing.store.memory.HeapShare;
 import java.util.List;
@@ -73,9 +74,9 @@ final class BranchRequests {
         });
     }
 
-    /// Runs work with the names of the request's row locks, once their memory is reserved.
+    /// Runs work with the request's rows, once their memory is reserved.
     private <T> CompletableFuture<T> withLocks(
-            Client client, BranchRegisterRequest request, Function<List<String>, CompletableFuture<T>> work) {
+            Client client, BranchRegisterRequest request, Function<List<Row>, CompletableFuture<T>> work) {
         var locks = new RowLocks(text(request.getResourceId()), text(request.getLockKey()));
         long bytes = locks.estimatedBytes();
         var memory = member.memory(HeapShare.WORK).open(client.caller());
@@ -83,7 +84,7 @@ final class BranchRequests {
                 .whileOverloaded(() -> memory.tryGrowTo(bytes)
                         ? requireConnection(client)
                         : CompletableFuture.failedFuture(RequestErrors.of(Outcome.Reason.OVERLOADED)))
-                .thenCompose(_ -> work.apply(locks.names()))
+                .thenCompose(_ -> work.apply(locks.rows()))
                 .whenComplete((_, _) -> memory.close());
     }
 
@@ -97,7 +98,7 @@ final class BranchRequests {
     /// Adds the branch and acquires its row locks. Many rows are locked in parts, each part in its
     /// own log entry, so that a large branch does not delay other clients. Every part except the
     /// last is stored as an extra branch that only holds locks and is never called.
-    private CompletableFuture<Long> add(Client client, long id, BranchRegisterRequest request, List<String> locks) {
+    private CompletableFuture<Long> add(Client client, long id, BranchRegisterRequest request, List<Row> locks) {
         if (locks.size() <= BranchSpec.LOCKS_MAX) {
             return addFrom(0, client, id, request, locks);
         }
@@ -106,10 +107,11 @@ final class BranchRequests {
     }
 
     private CompletableFuture<Long> addFrom(
-            int from, Client client, long id, BranchRegisterRequest request, List<String> locks) {
+            int from, Client client, long id, BranchRegisterRequest request, List<Row> locks) {
         String xid = text(request.getXid());
         int to = Math.min(locks.size(), from + BranchSpec.LOCKS_MAX);
-        List<String> part = locks.subList(from, to);
+        List<String> part =
+                locks.subList(from, to).stream().map(Row::name).distinct().toList();
         if (to == locks.size()) {
             return log.write(client, () -> new TransactionOperation.AddBranch(xid, branch(client, id, request, part)));
         }
@@ -199,12 +201,13 @@ final class BranchRequests {
                 });
     }
 
-    private CompletableFuture<Boolean> areFree(Client client, String xid, List<String> locks) {
+    private CompletableFuture<Boolean> areFree(Client client, String xid, List<Row> locks) {
         return log.read(client, reader -> {
-            reader.resourceKeys(locks)
+            // All rows have the same resource.
+            reader.resourceKeys(locks.stream().limit(1).map(Row::name).toList())
                     .forEach(key -> log.access().state().require(client.caller(), ReadPermission.of(key)));
             return locks.stream()
-                    .map(reader::lockOwner)
+                    .map(row -> reader.lockOwner(row.name()))
                     .allMatch(owner -> owner == null || owner.id().equals(xid));
         });
     }
