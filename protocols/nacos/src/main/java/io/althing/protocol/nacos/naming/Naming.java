@@ -145,7 +145,7 @@ public final class Naming {
         return writes.grant(caller, ttlSeconds)
                 .thenCompose(id -> writes.write(
                         caller,
-                        Instances.node(service),
+                        service,
                         List.of(new RegistryOperation.PutInstance(
                                 registered, Instances.state(instance), id, RegistryOperation.ANY))));
     }
@@ -222,7 +222,7 @@ public final class Naming {
     private CompletableFuture<Void> change(
             Caller caller, ServiceId service, Function<RegistryView, List<RegistryOperation>> operations) {
         return registry.read(caller, toWrite(service), operations.compose(RegistryView::new))
-                .thenCompose(each -> writes.write(caller, Instances.node(service), each));
+                .thenCompose(each -> writes.write(caller, service, each));
     }
 
     static ReadPermission toWrite(ServiceId service) {

@@ -138,7 +138,7 @@ public final class NamingRequests implements AutoCloseable {
         var removal = new RegistryOperation.DeleteInstance(Instances.id(service, instance), RegistryOperation.ANY);
         return isRegistration
                 ? writes.registerPersistent(caller, service, instance)
-                : writes.write(caller, Instances.node(service), List.of(removal));
+                : writes.write(caller, service, List.of(removal));
     }
 
     private CompletableFuture<QueryServiceResponse> query(Call<ServiceQueryRequest> call) {

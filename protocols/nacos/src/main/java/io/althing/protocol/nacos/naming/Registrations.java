@@ -1,5 +1,7 @@
 package io.althing.protocol.nacos.naming;
 
+import static io.althing.feature.registry.state.RegistryRequest.OPERATIONS_MAX;
+
 import com.alibaba.nacos.api.naming.pojo.Instance;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.feature.registry.state.RegistryOperation;
@@ -30,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /// Manages ephemeral instances, which are removed when the connection that registered them ends.
@@ -54,6 +57,14 @@ final class Registrations implements AutoCloseable {
 
     @Limit(of = "services that one connection of Nacos registers", per = Limit.Per.CONNECTION)
     private static final int SERVICES_MAX = 50_000;
+
+    /// A failed change may have been applied, so its instances are remembered until the next change
+    /// of the service succeeds. The end of the connection removes them too.
+    @Limit(
+            of = "new instances in the running and failed registrations of a Nacos client",
+            per = Limit.Per.CONNECTION,
+            beyond = "the client must reconnect")
+    private static final int UNCONFIRMED_MAX = 10_000;
 
     private static final int LEASES_PER_RENEWAL_MAX = 1_000;
 
@@ -80,8 +91,9 @@ final class Registrations implements AutoCloseable {
     /// @param change the sequence number of the latest change to these instances
     /// @param ids the instances. Until the latest change has succeeded, this includes the instances
     ///     that it removes
-    private record Registered(long change, Set<InstanceId> ids) {
-        static final Registered NONE = new Registered(0, Set.of());
+    /// @param unconfirmed how many of the instances were added since the last successful change
+    private record Registered(long change, Set<InstanceId> ids, int unconfirmed) {
+        static final Registered NONE = new Registered(0, Set.of(), 0);
     }
 
     /// The lease and the instances of one connection. The object's lock guards its fields.
@@ -91,6 +103,9 @@ final class Registrations implements AutoCloseable {
 
         @GuardedBy("this")
         private long changes;
+
+        @GuardedBy("this")
+        private int unconfirmed;
 
         @GuardedBy("this")
         private @Nullable CompletableFuture<Long> lease;
@@ -110,13 +125,15 @@ final class Registrations implements AutoCloseable {
             }
             Set<InstanceId> all = ids();
             all.addAll(wanted);
-            for (InstanceId before :
-                    services.getOrDefault(service, Registered.NONE).ids()) {
+            Registered old = services.getOrDefault(service, Registered.NONE);
+            for (InstanceId before : old.ids()) {
                 if (all.add(before)) {
                     operations.add(new RegistryOperation.DeleteOwnInstance(before, ownLease));
                 }
             }
-            services.put(service, new Registered(++changes, all));
+            int added = all.size() - old.ids().size();
+            unconfirmed += added;
+            services.put(service, new Registered(++changes, all, old.unconfirmed() + added));
             return changes;
         }
 
@@ -124,14 +141,20 @@ final class Registrations implements AutoCloseable {
         /// not recorded, so the next change still removes the instances that the failed change
         /// should have removed.
         synchronized void succeeded(ServiceId service, Set<InstanceId> wanted, long change) {
-            if (services.getOrDefault(service, Registered.NONE).change() != change) {
-                return;
+            if (isLatest(service, change)) {
+                unconfirmed -= services.remove(service).unconfirmed();
+                if (!wanted.isEmpty()) {
+                    services.put(service, new Registered(change, wanted, 0));
+                }
             }
-            if (wanted.isEmpty()) {
-                services.remove(service);
-            } else {
-                services.put(service, new Registered(change, wanted));
-            }
+        }
+
+        synchronized boolean isLatest(ServiceId service, long change) {
+            return services.getOrDefault(service, Registered.NONE).change() == change;
+        }
+
+        synchronized boolean isOverfull() {
+            return unconfirmed > UNCONFIRMED_MAX;
         }
 
         synchronized @Nullable Long grantedLease() {
@@ -144,6 +167,9 @@ final class Registrations implements AutoCloseable {
     ///
     /// @param instances the new instances; empty to deregister all
     CompletableFuture<Void> replace(Connection connection, Caller caller, ServiceId service, List<Instance> instances) {
+        if (instances.size() > OPERATIONS_MAX) {
+            throw new IllegalArgumentException("too large: a batch can have " + OPERATIONS_MAX + " instances");
+        }
         Registrant known = registrants.get(connection);
         if (known == null && instances.isEmpty()) {
             return CompletableFuture.completedFuture(null);
@@ -155,11 +181,10 @@ final class Registrations implements AutoCloseable {
         }
         Registrant registrant = known == null ? begin(connection) : known;
         return lease(registrant, caller)
-                .thenCompose(lease -> replace(registrant, lease, caller, service, instances))
+                .thenCompose(lease -> replace(connection, registrant, lease, caller, service, instances))
                 .thenRun(() -> {
                     guards.remove(connection, service);
                     if (!instances.isEmpty()) {
-
                         guards.add(
                                 connection,
                                 service,
@@ -173,7 +198,12 @@ final class Registrations implements AutoCloseable {
     }
 
     private CompletableFuture<Void> replace(
-            Registrant registrant, long lease, Caller caller, ServiceId service, List<Instance> instances) {
+            Connection connection,
+            Registrant registrant,
+            long lease,
+            Caller caller,
+            ServiceId service,
+            List<Instance> instances) {
         Set<InstanceId> ids = ids();
         List<RegistryOperation> operations = new ArrayList<>();
         for (Instance instance : instances) {
@@ -181,8 +211,24 @@ final class Registrations implements AutoCloseable {
             operations.add(Instances.put(service, instance, lease));
         }
         long change = registrant.begin(service, ids, lease, operations);
-        return writes.write(caller, Instances.node(service), operations)
-                .thenRun(() -> registrant.succeeded(service, ids, change));
+        if (registrant.isOverfull()) {
+            connection.reset();
+            throw ErrorKind.RESOURCE_EXHAUSTED.because(
+                    "the running and failed registrations of this connection have more than " + UNCONFIRMED_MAX
+                            + " instances: connect again, and register fewer at once");
+        }
+        // The first part has all new instances. The others have only removals, which a later change takes over.
+        List<List<RegistryOperation>> parts = operations.stream()
+                .gather(Gatherers.windowFixed(OPERATIONS_MAX))
+                .toList();
+        CompletableFuture<Void> written = CompletableFuture.completedFuture(null);
+        for (int i = 0; i < parts.size(); i++) {
+            int part = i;
+            written = written.thenCompose(_ -> part == 0 || registrant.isLatest(service, change)
+                    ? writes.write(caller, service, parts.get(part))
+                    : CompletableFuture.completedFuture(null));
+        }
+        return written.thenRun(() -> registrant.succeeded(service, ids, change));
     }
 
     private static Set<InstanceId> ids() {

@@ -3,12 +3,14 @@ package io.althing.protocol.nacos.naming;
 import com.alibaba.nacos.api.naming.pojo.Instance;
 import io.althing.feature.registry.service.SharedNodes;
 import io.althing.feature.registry.service.healthcheck.CheckNetworks;
+import io.althing.feature.registry.state.Registered;
 import io.althing.feature.registry.state.RegistryModule;
 import io.althing.feature.registry.state.RegistryOperation;
 import io.althing.feature.registry.state.RegistryRequest;
 import io.althing.feature.registry.state.RegistryResponse;
 import io.althing.feature.registry.state.RegistryView;
 import io.althing.feature.registry.state.model.Check;
+import io.althing.feature.registry.state.model.ServiceInstance;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.platform.ProtocolContext;
@@ -48,7 +50,7 @@ final class RegistryWrites {
             instance.setHealthy(true);
             return write(
                     caller,
-                    Instances.node(service),
+                    service,
                     List.of(
                             Instances.put(service, instance, 0),
                             new RegistryOperation.PutCheck(check, RegistryOperation.ANY)));
@@ -57,8 +59,7 @@ final class RegistryWrites {
         RegistryOperation put = Instances.put(service, instance, 0);
         var withoutCheck = List.of(put, new RegistryOperation.DeleteCheck(check.id(), RegistryOperation.ANY));
         return registry.read(caller, Naming.toWrite(service), keys -> new RegistryView(keys).check(check.id()) != null)
-                .thenCompose(
-                        hasCheck -> write(caller, Instances.node(service), hasCheck ? withoutCheck : List.of(put)));
+                .thenCompose(hasCheck -> write(caller, service, hasCheck ? withoutCheck : List.of(put)));
     }
 
     /// Grants a lease for instances, and returns its id.
@@ -80,11 +81,11 @@ final class RegistryWrites {
     /// Executes the operations atomically. Creates the node if it is missing, for which the caller
     /// needs no permission. An operation on an instance that does not exist, such as a removal, is
     /// skipped.
-    CompletableFuture<Void> write(Caller caller, String node, List<RegistryOperation> operations) {
+    CompletableFuture<Void> write(Caller caller, ServiceId service, List<RegistryOperation> operations) {
         if (operations.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
-        return SharedNodes.write(registry, caller, node, new RegistryRequest(operations))
+        return SharedNodes.write(registry, caller, Instances.node(service), new RegistryRequest(operations))
                 .thenCompose(response -> {
                     if (!(response instanceof RegistryResponse.Refused refused)) {
                         return CompletableFuture.completedFuture(null);
@@ -94,8 +95,24 @@ final class RegistryWrites {
                     }
                     List<RegistryOperation> others = new ArrayList<>(operations);
                     others.remove(refused.operation());
-                    return write(caller, node, others);
+                    // A refusal names only the first such operation, and a batch can have a thousand.
+                    return others.isEmpty()
+                            ? CompletableFuture.completedFuture(null)
+                            : registry.read(
+                                            caller,
+                                            Naming.toWrite(service),
+                                            keys -> needed(new RegistryView(keys), others))
+                                    .thenCompose(needed -> write(caller, service, needed));
                 });
+    }
+
+    /// Leaves out the removals of instances that are gone or belong to another connection.
+    private static List<RegistryOperation> needed(RegistryView view, List<RegistryOperation> operations) {
+        return operations.stream()
+                .filter(each -> !(each instanceof RegistryOperation.DeleteOwnInstance(var id, var lease))
+                        || (view.instance(id) instanceof Registered<ServiceInstance> found
+                                && found.value().lease() == lease))
+                .toList();
     }
 
     private static RuntimeException error(RegistryResponse.Refused refused) {
@@ -103,9 +120,7 @@ final class RegistryWrites {
             case INVALID ->
                 new IllegalArgumentException("a name or number is not valid: \"" + refused.name()
                         + "\"; names have 1 to 512 characters, ports and weights are at most 65,535");
-            case TOO_LARGE ->
-                new IllegalArgumentException("too large: an instance can have 64 KiB of" + " metadata, and a batch "
-                        + RegistryRequest.OPERATIONS_MAX + " instances");
+            case TOO_LARGE -> new IllegalArgumentException("too large: an instance can have 64 KiB of metadata");
             case FULL -> ErrorKind.FAILED_PRECONDITION.because(refused.name());
             case TOO_MANY_SPELLINGS ->
                 new IllegalArgumentException(RegistryRequest.SPELLINGS_MAX + " services have the name \""

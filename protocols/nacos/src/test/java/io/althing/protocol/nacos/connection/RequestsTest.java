@@ -46,6 +46,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -223,5 +224,59 @@ class RequestsTest {
         send(new Connection("2", CertificateUser.NONE, context.timers()), naming.handlers(), ROOT, request);
         sendInstance(NamingRemoteConstants.DE_REGISTER_INSTANCE, instance());
         assertThat(instances()).hasSize(1);
+    }
+
+    private void sendBatch(Connection from, int firstPort, int count) throws Exception {
+        List<Instance> batch = IntStream.range(firstPort, firstPort + count)
+                .mapToObj(port -> {
+                    var instance = instance();
+                    instance.setPort(port);
+                    return instance;
+                })
+                .toList();
+        String type = NamingRemoteConstants.BATCH_REGISTER_INSTANCE;
+        send(from, naming.handlers(), ROOT, new BatchInstanceRequest("", "web", "DEFAULT_GROUP", type, batch));
+    }
+
+    @Test
+    void aFullBatchReplacesAnotherOne() throws Exception {
+        sendBatch(connection, 1, 1_000);
+        sendBatch(connection, 2_001, 1_000);
+        assertThat(instances()).hasSize(1_000).allMatch(each -> each.getPort() > 2_000);
+    }
+
+    @Test
+    void aBatchThatIsTooLargeDoesNotBlockLaterChanges() throws Exception {
+        sendBatch(connection, 1, 1);
+        assertThatThrownBy(() -> sendBatch(connection, 2, 1_001)).hasMessageContaining("1000 instances");
+        sendInstance(NamingRemoteConstants.DE_REGISTER_INSTANCE, instance());
+        assertThat(instances()).isEmpty();
+    }
+
+    @Test
+    void instancesThatAnotherConnectionHasTakenOverAreSkippedTogether() throws Exception {
+        sendBatch(connection, 1, 100);
+        sendBatch(new Connection("2", CertificateUser.NONE, context.timers()), 1, 90);
+        long before = member.logged.get();
+        sendInstance(NamingRemoteConstants.DE_REGISTER_INSTANCE, instance());
+        assertThat(member.logged.get() - before).as("entries in the log").isEqualTo(2);
+        assertThat(instances()).hasSize(90);
+    }
+
+    @Test
+    void onlyFailedBatchesOfEverNewInstancesEndAConnection() throws Exception {
+        var ended = new CompletableFuture<Void>();
+        connection.onEnd(() -> ended.complete(null));
+        for (int i = 0; i < 12; i++) {
+            sendBatch(connection, 1 + i % 2 * 1_000, 1_000);
+        }
+        member.trouble = Outcome.Reason.NO_LEADER;
+        for (int i = 0; i < 20; i++) {
+            int firstPort = 10_000 + i / 2 * 1_000;
+            assertThatThrownBy(() -> sendBatch(connection, firstPort, 1_000)).isInstanceOf(ExecutionException.class);
+        }
+        assertThat(ended).isNotDone();
+        assertThatThrownBy(() -> sendBatch(connection, 30_000, 1)).hasMessageContaining("connect again");
+        assertThat(ended).isDone();
     }
 }
