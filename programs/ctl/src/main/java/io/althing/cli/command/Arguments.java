@@ -110,11 +110,6 @@ public final class Arguments {
         spec.addArgGroup(group.build());
     }
 
-    /// Declares the next positional parameter as a string without a description.
-    public PositionalParamSpec.Builder parameter(String label, Consumer<String> field) {
-        return parameter(label, "", field);
-    }
-
     /// Declares the next positional parameter as a string.
     public PositionalParamSpec.Builder parameter(String label, String description, Consumer<String> field) {
         return parameter(label, description, String.class, field);
