@@ -10,12 +10,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import javax.xml.parsers.DocumentBuilderFactory;
-import javax.xml.parsers.ParserConfigurationException;
 import org.w3c.dom.Element;
 import org.w3c.dom.Node;
 import org.w3c.dom.NodeList;
-import org.xml.sax.SAXException;
 
 /// The Maven modules of a checkout, ordered so that each module comes after its dependencies.
 public record MavenModules(List<MavenModule> all) {
@@ -79,14 +76,7 @@ public record MavenModules(List<MavenModule> all) {
     }
 
     private static Element pom(Path folder) throws IOException {
-        try {
-            return DocumentBuilderFactory.newDefaultInstance()
-                    .newDocumentBuilder()
-                    .parse(folder.resolve("pom.xml").toFile())
-                    .getDocumentElement();
-        } catch (ParserConfigurationException | SAXException e) {
-            throw new IOException("cannot read " + folder.resolve("pom.xml") + ": " + e.getMessage(), e);
-        }
+        return Pom.read(folder.resolve("pom.xml")).xml().getDocumentElement();
     }
 
     private static Stream<Element> children(Element parent, String name) {

@@ -92,14 +92,6 @@ final class AuthChangeCodec {
         }
     }
 
-    private static List<String> readTexts(ByteReader in) {
-        var texts = new ArrayList<String>();
-        for (int left = in.readCount(); left > 0; left--) {
-            texts.add(in.readText());
-        }
-        return texts;
-    }
-
     static AuthChange read(int kind, ByteReader in) {
         return switch (kind) {
             case ENABLE -> new AuthChange.Enable(in.readBytes());
@@ -120,7 +112,8 @@ final class AuthChangeCodec {
             case ROTATE_TOKEN -> new AuthChange.RotateToken(in.readText(), AccessToken.read(in), in.readLong());
             case REVOKE_TOKEN -> new AuthChange.RevokeToken(in.readText(), in.readText());
             case EXPIRE_TOKENS -> new AuthChange.ExpireTokens(in.readLong());
-            case SIGN_IN -> new AuthChange.SignIn(in.readText(), in.readText(), readTexts(in), AccessToken.read(in));
+            case SIGN_IN ->
+                new AuthChange.SignIn(in.readText(), in.readText(), CommandFields.readTexts(in), AccessToken.read(in));
             case PUT_TEAM ->
                 new AuthChange.PutTeam(
                         in.readText(),
