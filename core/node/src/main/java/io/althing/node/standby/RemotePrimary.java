@@ -155,7 +155,7 @@ public final class RemotePrimary implements PrimarySource {
         var out = new ByteWriter(256).writeLong(source.clusterId()).writeVarint(source.history());
         out.writeLong(source.predecessor()).writeByte(Flags.of(source.isPrimary()));
         out.writeVarint(source.generation()).writeVarint(source.revision());
-        SiteChangeCodec.writeList(out, source.clientUrls(), ByteWriter::writeText);
+        out.writeList(source.clientUrls(), ByteWriter::writeText);
         SiteChangeCodec.writeOptional(out, source.successor(), SiteChangeCodec::writeSuccessor);
         return out;
     }
@@ -168,7 +168,7 @@ public final class RemotePrimary implements PrimarySource {
                 SiteChangeCodec.readFlag(in),
                 in.readVarint(),
                 in.readVarint(),
-                SiteChangeCodec.readList(in, ByteReader::readText),
+                in.readList(ByteReader::readText),
                 SiteChangeCodec.readOptional(in, SiteChangeCodec::readSuccessor));
     }
 }

@@ -162,10 +162,7 @@ public record UserLogins(List<AccessToken> tokens, String subject, long signedIn
     }
 
     public static UserLogins read(ByteReader in) {
-        var tokens = new ArrayList<AccessToken>();
-        for (int left = in.readCount(); left > 0; left--) {
-            tokens.add(AccessToken.read(in));
-        }
+        var tokens = in.readList(AccessToken::read);
         return new UserLogins(tokens, in.readText(), in.readLong(), in.readLong());
     }
 }

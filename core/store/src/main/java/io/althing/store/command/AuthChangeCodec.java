@@ -5,7 +5,6 @@ import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.UserLimits;
 import io.althing.store.data.ByteReader;
 import io.althing.store.data.ByteWriter;
-import java.util.ArrayList;
 import java.util.List;
 
 /// Encodes and decodes changes of users and roles for the log; see [CommandCodec].
@@ -61,8 +60,7 @@ final class AuthChangeCodec {
             case AuthChange.PutTeam team -> {
                 out.writeByte(PUT_TEAM).writeText(team.name()).writeByte(team.isNew() ? 1 : 0);
                 for (List<RangePermission> permissions : List.of(team.ofAdmins(), team.ofWriters(), team.ofReaders())) {
-                    out.writeVarint(permissions.size());
-                    permissions.forEach(each -> CommandFields.write(out, each));
+                    out.writeList(permissions, CommandFields::write);
                 }
             }
             case AuthChange.DeleteTeam(var name) -> out.writeByte(DELETE_TEAM).writeText(name);
@@ -85,8 +83,7 @@ final class AuthChangeCodec {
             case AuthChange.ExpireTokens(var nowMillis) ->
                 out.writeByte(EXPIRE_TOKENS).writeLong(nowMillis);
             case AuthChange.SignIn(var name, var subject, var roles, var session) -> {
-                out.writeByte(SIGN_IN).writeText(name).writeText(subject).writeVarint(roles.size());
-                roles.forEach(out::writeText);
+                out.writeByte(SIGN_IN).writeText(name).writeText(subject).writeList(roles, ByteWriter::writeText);
                 session.write(out);
             }
         }
@@ -113,24 +110,17 @@ final class AuthChangeCodec {
             case REVOKE_TOKEN -> new AuthChange.RevokeToken(in.readText(), in.readText());
             case EXPIRE_TOKENS -> new AuthChange.ExpireTokens(in.readLong());
             case SIGN_IN ->
-                new AuthChange.SignIn(in.readText(), in.readText(), CommandFields.readTexts(in), AccessToken.read(in));
+                new AuthChange.SignIn(
+                        in.readText(), in.readText(), in.readList(ByteReader::readText), AccessToken.read(in));
             case PUT_TEAM ->
                 new AuthChange.PutTeam(
                         in.readText(),
                         in.readByte() != 0,
-                        readPermissions(in),
-                        readPermissions(in),
-                        readPermissions(in));
+                        in.readList(CommandFields::readPermission),
+                        in.readList(CommandFields::readPermission),
+                        in.readList(CommandFields::readPermission));
             case DELETE_TEAM -> new AuthChange.DeleteTeam(in.readText());
             default -> throw new IllegalArgumentException("unknown kind of command: " + kind);
         };
-    }
-
-    private static List<RangePermission> readPermissions(ByteReader in) {
-        List<RangePermission> permissions = new ArrayList<>();
-        for (int left = in.readCount(); left > 0; left--) {
-            permissions.add(CommandFields.readPermission(in));
-        }
-        return permissions;
     }
 }

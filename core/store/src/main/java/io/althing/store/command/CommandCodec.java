@@ -94,8 +94,7 @@ public final class CommandCodec {
             case Command.RevokeLease revoke -> out.writeByte(REVOKE_LEASE).writeVarint(revoke.id());
             case Command.ExpireLeases expire -> {
                 out.writeByte(EXPIRE_LEASES).writeVarint(expire.leaderTerm()).writeVarint(expire.asOfIndex());
-                out.writeVarint(expire.ids().size());
-                expire.ids().forEach(out::writeVarint);
+                out.writeList(expire.ids(), ByteWriter::writeVarint);
             }
             case Command.CheckState() -> out.writeByte(CHECK_STATE);
             case Command.RaiseFeatureLevel(var level) ->
@@ -104,8 +103,7 @@ public final class CommandCodec {
             case Command.ClearAlarm(var memberAlarm) -> CommandFields.write(out.writeByte(CLEAR_ALARM), memberAlarm);
             case Command.ModuleRequest moduleRequest -> writeModuleRequest(out, moduleRequest);
             case Command.Batch(var commands) -> {
-                out.writeByte(BATCH).writeVarint(commands.size());
-                commands.forEach(each -> write(out, each));
+                out.writeByte(BATCH).writeList(commands, CommandCodec::write);
             }
             case Command.MoveLeader(var target) -> out.writeByte(MOVE_LEADER).writeVarint(target);
             case Command.AcceptClockJump(var millis) ->
@@ -252,11 +250,7 @@ public final class CommandCodec {
     private static Command.ExpireLeases readExpire(ByteReader in) {
         long leaderTerm = in.readVarint();
         long asOfIndex = in.readVarint();
-        int count = in.readCount();
-        var ids = new ArrayList<Long>(count);
-        for (int i = 0; i < count; i++) {
-            ids.add(in.readVarint());
-        }
+        var ids = in.readList(ByteReader::readVarint);
         return new Command.ExpireLeases(leaderTerm, asOfIndex, ids);
     }
 
@@ -264,19 +258,14 @@ public final class CommandCodec {
         out.writeByte(MODULE_REQUEST).writeByte(moduleRequest.module());
         out.writeByte(Flags.of(moduleRequest.takesSpace()))
                 .writeByte(moduleRequest.growthLimit().ordinal())
-                .writeVarint(moduleRequest.names().size());
-        moduleRequest.names().forEach(out::writeBytes);
+                .writeList(moduleRequest.names(), ByteWriter::writeBytes);
         out.writeBytes(moduleRequest.request());
     }
 
     private static Command.ModuleRequest readModuleRequest(int module, ByteReader in) {
         int flags = Flags.read(in, 1);
         GrowthLimit growthLimit = Flags.readEnum(GrowthLimit.values(), in);
-        int count = in.readCount();
-        var names = new ArrayList<Bytes>(count);
-        for (int i = 0; i < count; i++) {
-            names.add(in.readBytes());
-        }
+        var names = in.readList(ByteReader::readBytes);
         return new Command.ModuleRequest(module, names, Flags.has(flags, 0), in.readBytes(), growthLimit);
     }
 
@@ -315,8 +304,7 @@ public final class CommandCodec {
     }
 
     private static void writeTransaction(ByteWriter out, Command.Transaction transaction) {
-        out.writeByte(TRANSACTION).writeVarint(transaction.keyConditions().size());
-        transaction.keyConditions().forEach(keyCondition -> writeCompare(out, keyCondition));
+        out.writeByte(TRANSACTION).writeList(transaction.keyConditions(), CommandCodec::writeCompare);
         writeOperations(out, transaction.success());
         writeOperations(out, transaction.failure());
     }
@@ -325,11 +313,7 @@ public final class CommandCodec {
         if (depth > MAX_DEPTH) {
             throw new IllegalArgumentException("transactions nested deeper than " + MAX_DEPTH);
         }
-        int count = in.readCount();
-        var keyConditions = new ArrayList<KeyCondition>(count);
-        for (int i = 0; i < count; i++) {
-            keyConditions.add(readCompare(in));
-        }
+        var keyConditions = in.readList(CommandCodec::readCompare);
         var success = readOperations(in, depth);
         return new Command.Transaction(keyConditions, success, readOperations(in, depth));
     }

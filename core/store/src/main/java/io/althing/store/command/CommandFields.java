@@ -7,42 +7,11 @@ import io.althing.store.data.ByteWriter;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.Flags;
 import io.althing.store.data.KeyRange;
-import java.util.ArrayList;
-import java.util.List;
 
 /// Encodes and decodes fields that several commands share, or that occur both in the log and in the
 /// engine's meta column.
 public final class CommandFields {
     private CommandFields() {}
-
-    public static void writeTexts(ByteWriter out, List<String> texts) {
-        out.writeVarint(texts.size());
-        texts.forEach(out::writeText);
-    }
-
-    public static List<String> readTexts(ByteReader in) {
-        int count = in.readCount();
-        var texts = new ArrayList<String>(count);
-        for (int i = 0; i < count; i++) {
-            texts.add(in.readText());
-        }
-        return texts;
-    }
-
-    /// Writes the numbers of state machine modules.
-    public static void writeModules(ByteWriter out, List<Integer> modules) {
-        out.writeVarint(modules.size());
-        modules.forEach(out::writeByte);
-    }
-
-    public static List<Integer> readModules(ByteReader in) {
-        int count = in.readCount();
-        var modules = new ArrayList<Integer>(count);
-        for (int i = 0; i < count; i++) {
-            modules.add(in.readByte());
-        }
-        return modules;
-    }
 
     static void write(ByteWriter out, MemberAlarm memberAlarm) {
         out.writeLong(memberAlarm.memberId()).writeByte(memberAlarm.kind().ordinal());

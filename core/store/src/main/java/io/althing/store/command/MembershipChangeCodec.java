@@ -27,14 +27,14 @@ final class MembershipChangeCodec {
             case MembershipChange.Publish publish -> writePublish(out, publish);
             case MembershipChange.Add(var id, var peerUrls, var isLearner, var learnersMax) -> {
                 out.writeByte(ADD).writeLong(id);
-                CommandFields.writeTexts(out, peerUrls);
+                out.writeList(peerUrls, ByteWriter::writeText);
                 out.writeByte(Flags.of(isLearner)).writeVarint(learnersMax);
             }
             case MembershipChange.Remove(var id) -> out.writeByte(REMOVE).writeLong(id);
             case MembershipChange.Replace(var id, var successor, var peerUrls) ->
-                CommandFields.writeTexts(out.writeByte(REPLACE).writeLong(id).writeLong(successor), peerUrls);
+                out.writeByte(REPLACE).writeLong(id).writeLong(successor).writeList(peerUrls, ByteWriter::writeText);
             case MembershipChange.Update(var id, var peerUrls) ->
-                CommandFields.writeTexts(out.writeByte(UPDATE).writeLong(id), peerUrls);
+                out.writeByte(UPDATE).writeLong(id).writeList(peerUrls, ByteWriter::writeText);
             case MembershipChange.Promote(var id) -> out.writeByte(PROMOTE).writeLong(id);
             case MembershipChange.CancelPromotion(var id) ->
                 out.writeByte(CANCEL_PROMOTION).writeLong(id);
@@ -46,10 +46,10 @@ final class MembershipChangeCodec {
         out.writeByte(hasRetention ? PUBLISH_WITH_RETENTION : PUBLISH)
                 .writeLong(publish.id())
                 .writeText(publish.name());
-        CommandFields.writeTexts(out, publish.peerUrls());
-        CommandFields.writeTexts(out, publish.clientUrls());
+        out.writeList(publish.peerUrls(), ByteWriter::writeText);
+        out.writeList(publish.clientUrls(), ByteWriter::writeText);
         out.writeText(publish.directory()).writeByte(publish.featureLevel());
-        CommandFields.writeModules(out, publish.modules());
+        out.writeList(publish.modules(), ByteWriter::writeByte);
         if (hasRetention) {
             out.writeLong(publish.auditRetentionMillis());
         }
@@ -59,11 +59,11 @@ final class MembershipChangeCodec {
         return new MembershipChange.Publish(
                 in.readLong(),
                 in.readText(),
-                CommandFields.readTexts(in),
-                CommandFields.readTexts(in),
+                in.readList(ByteReader::readText),
+                in.readList(ByteReader::readText),
                 in.readText(),
                 in.readByte(),
-                CommandFields.readModules(in),
+                in.readList(ByteReader::readByte),
                 kind == PUBLISH ? AuditRecord.RETENTION_MILLIS_DEFAULT : in.readLong());
     }
 
@@ -72,11 +72,15 @@ final class MembershipChangeCodec {
             case PUBLISH, PUBLISH_WITH_RETENTION -> readPublish(kind, in);
             case ADD ->
                 new MembershipChange.Add(
-                        in.readLong(), CommandFields.readTexts(in), Flags.has(Flags.read(in, 1), 0), in.readInt());
+                        in.readLong(),
+                        in.readList(ByteReader::readText),
+                        Flags.has(Flags.read(in, 1), 0),
+                        in.readInt());
             case REMOVE -> new MembershipChange.Remove(in.readLong());
-            case UPDATE -> new MembershipChange.Update(in.readLong(), CommandFields.readTexts(in));
+            case UPDATE -> new MembershipChange.Update(in.readLong(), in.readList(ByteReader::readText));
             case PROMOTE -> new MembershipChange.Promote(in.readLong());
-            case REPLACE -> new MembershipChange.Replace(in.readLong(), in.readLong(), CommandFields.readTexts(in));
+            case REPLACE ->
+                new MembershipChange.Replace(in.readLong(), in.readLong(), in.readList(ByteReader::readText));
             case CANCEL_PROMOTION -> new MembershipChange.CancelPromotion(in.readLong());
             default -> throw new IllegalArgumentException("unknown kind of change of members: " + kind);
         };

@@ -7,8 +7,6 @@ import io.althing.store.cluster.Successor;
 import io.althing.store.data.ByteReader;
 import io.althing.store.data.ByteWriter;
 import io.althing.store.data.Flags;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -72,19 +70,6 @@ public final class SiteChangeCodec {
         return Flags.has(Flags.read(in, 1), 0);
     }
 
-    public static <T> void writeList(ByteWriter out, List<T> all, BiConsumer<ByteWriter, T> writer) {
-        out.writeVarint(all.size());
-        all.forEach(each -> writer.accept(out, each));
-    }
-
-    public static <T> List<T> readList(ByteReader in, Function<ByteReader, T> reader) {
-        var all = new ArrayList<T>();
-        for (int left = in.readCount(); left > 0; left--) {
-            all.add(reader.apply(in));
-        }
-        return all;
-    }
-
     public static <T> void writeOptional(ByteWriter out, @Nullable T value, BiConsumer<ByteWriter, T> writer) {
         out.writeByte(Flags.of(value != null));
         if (value != null) {
@@ -98,8 +83,7 @@ public final class SiteChangeCodec {
 
     public static void writeFollow(ByteWriter out, SiteChange.Follow follow) {
         out.writeVarint(follow.afterIndex());
-        writeList(
-                out,
+        out.writeList(
                 follow.entries(),
                 (to, entry) ->
                         to.writeVarint(entry.term()).writeByte(entry.kind()).writeBytes(entry.payload()));
@@ -111,7 +95,7 @@ public final class SiteChangeCodec {
     public static SiteChange.Follow readFollow(ByteReader in) {
         return new SiteChange.Follow(
                 in.readVarint(),
-                readList(in, from -> new SiteChange.Entry(from.readVarint(), from.readByte(), from.readBytes())),
+                in.readList(from -> new SiteChange.Entry(from.readVarint(), from.readByte(), from.readBytes())),
                 readFlag(in) ? OptionalLong.of(in.readLong()) : OptionalLong.empty(),
                 readProgress(in));
     }
@@ -128,7 +112,7 @@ public final class SiteChangeCodec {
     public static void writeCopy(ByteWriter out, FullCopy copy) {
         out.writeLong(copy.id()).writeLong(copy.clusterId()).writeVarint(copy.index());
         out.writeLong(copy.stateHash());
-        writeList(out, copy.files(), (to, file) -> to.writeText(file.name()).writeVarint(file.sizeBytes()));
+        out.writeList(copy.files(), (to, file) -> to.writeText(file.name()).writeVarint(file.sizeBytes()));
     }
 
     public static FullCopy readCopy(ByteReader in) {
@@ -137,25 +121,25 @@ public final class SiteChangeCodec {
                 in.readLong(),
                 in.readVarint(),
                 in.readLong(),
-                readList(in, from -> new FullCopy.File(from.readText(), from.readVarint())));
+                in.readList(from -> new FullCopy.File(from.readText(), from.readVarint())));
     }
 
     public static void writeReport(ByteWriter out, StandbyReport report) {
-        CommandFields.writeTexts(out.writeLong(report.clusterId()), report.clientUrls());
+        out.writeLong(report.clusterId()).writeList(report.clientUrls(), ByteWriter::writeText);
         out.writeVarint(report.index()).writeLong(report.lagMillis()).writeVarint(report.timeMillis());
     }
 
     public static StandbyReport readReport(ByteReader in) {
         return new StandbyReport(
-                in.readLong(), CommandFields.readTexts(in), in.readVarint(), in.readLong(), in.readVarint());
+                in.readLong(), in.readList(ByteReader::readText), in.readVarint(), in.readLong(), in.readVarint());
     }
 
     public static void writeSuccessor(ByteWriter out, Successor successor) {
         out.writeLong(successor.clusterId()).writeVarint(successor.generation()).writeVarint(successor.revision());
-        CommandFields.writeTexts(out, successor.clientUrls());
+        out.writeList(successor.clientUrls(), ByteWriter::writeText);
     }
 
     public static Successor readSuccessor(ByteReader in) {
-        return new Successor(in.readLong(), in.readVarint(), in.readVarint(), CommandFields.readTexts(in));
+        return new Successor(in.readLong(), in.readVarint(), in.readVarint(), in.readList(ByteReader::readText));
     }
 }

@@ -1,7 +1,10 @@
 package io.althing.store.data;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.function.Function;
 
 /// Decodes the bytes that [ByteWriter] has written. Malformed input causes an
 /// [UnreadableDataException].
@@ -91,6 +94,16 @@ public final class ByteReader {
             throw new UnreadableDataException("count " + count + " with " + remaining() + " bytes left");
         }
         return (int) count;
+    }
+
+    /// Reads a count, and then so many elements.
+    public <T> List<T> readList(Function<ByteReader, T> element) {
+        int count = readCount();
+        var all = new ArrayList<T>(count);
+        for (int i = 0; i < count; i++) {
+            all.add(element.apply(this));
+        }
+        return all;
     }
 
     public Bytes readBytes() {

@@ -2,6 +2,8 @@ package io.althing.store.data;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.function.BiConsumer;
 
 /// Builds a byte array that [ByteReader] can decode. Most numbers are written as varints
 /// (little-endian, base 128), so a small number takes one byte.
@@ -69,6 +71,13 @@ public final class ByteWriter {
     /// Writes the length and then the bytes.
     public ByteWriter writeBytes(Bytes bytes) {
         return writeVarint(bytes.length()).writeRaw(bytes.array());
+    }
+
+    /// Writes a count, and then the elements; see [ByteReader#readList].
+    public <T> ByteWriter writeList(Collection<T> all, BiConsumer<ByteWriter, T> element) {
+        writeVarint(all.size());
+        all.forEach(each -> element.accept(this, each));
+        return this;
     }
 
     public ByteWriter writeText(String text) {

@@ -2,7 +2,6 @@ package io.althing.store.encoding;
 
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.DeletedNames;
-import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.User;
 import io.althing.store.auth.UserIdentity;
 import io.althing.store.auth.UserLimits;
@@ -130,8 +129,7 @@ public final class AuthRows {
 
     private static byte[] encode(User user) {
         var out = new ByteWriter(128).writeText(user.passwordHash()).writeVarint(user.passwordRevision());
-        out.writeVarint(user.roles().size());
-        user.roles().forEach(out::writeText);
+        out.writeList(user.roles(), ByteWriter::writeText);
         if (!user.identity().equals(UserIdentity.implied(user.passwordRevision()))) {
             user.logins().write(user.limits().write(out));
             return out.writeLong(user.identity().id())
@@ -152,11 +150,7 @@ public final class AuthRows {
     private static User decodeUser(String name, ByteReader in) {
         String hash = in.readText();
         long revision = in.readVarint();
-        int count = in.readCount();
-        var roles = new TreeSet<String>();
-        for (int i = 0; i < count; i++) {
-            roles.add(in.readText());
-        }
+        var roles = new TreeSet<>(in.readList(ByteReader::readText));
         var limits = in.remaining() == 0 ? UserLimits.NONE : UserLimits.read(in);
         var logins = in.remaining() == 0 ? UserLogins.NONE : UserLogins.read(in);
         var identity =
@@ -166,10 +160,7 @@ public final class AuthRows {
     }
 
     private static byte[] encode(UserRole userRole) {
-        var out = new ByteWriter(128).writeVarint(userRole.rangePermissions().size());
-        for (RangePermission rangePermission : userRole.rangePermissions()) {
-            CommandFields.write(out, rangePermission);
-        }
+        var out = new ByteWriter(128).writeList(userRole.rangePermissions(), CommandFields::write);
         if (userRole.derivation() instanceof UserRole.Derivation(int module, long digest)) {
             out.writeVarint(module).writeLong(digest);
         } else {
@@ -181,11 +172,7 @@ public final class AuthRows {
     }
 
     private static UserRole decodeRole(String name, ByteReader in) {
-        int count = in.readCount();
-        var rangePermissions = new ArrayList<RangePermission>(count);
-        for (int i = 0; i < count; i++) {
-            rangePermissions.add(CommandFields.readPermission(in));
-        }
+        var rangePermissions = in.readList(CommandFields::readPermission);
         int module = (int) in.readVarint();
         var derivation = module == 0 ? null : new UserRole.Derivation(module, in.readLong());
         var limits = in.remaining() == 0 ? UserLimits.NONE : UserLimits.read(in);

@@ -4,7 +4,6 @@ import io.althing.store.cluster.AuditRecord;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.cluster.MemberRecord;
 import io.althing.store.cluster.MembershipState;
-import io.althing.store.command.CommandFields;
 import io.althing.store.data.ByteReader;
 import io.althing.store.data.ByteWriter;
 import io.althing.store.data.Flags;
@@ -83,13 +82,13 @@ public final class MembershipRows {
 
     private static byte[] encode(MemberRecord member) {
         var out = new ByteWriter(128).writeText(member.name());
-        CommandFields.writeTexts(out, member.peerUrls());
-        CommandFields.writeTexts(out, member.clientUrls());
+        out.writeList(member.peerUrls(), ByteWriter::writeText);
+        out.writeList(member.clientUrls(), ByteWriter::writeText);
         out.writeText(member.directory())
                 .writeByte(member.votingStatus().ordinal())
                 .writeLong(member.replaces())
                 .writeByte(member.featureLevel());
-        CommandFields.writeModules(out, member.modules());
+        out.writeList(member.modules(), ByteWriter::writeByte);
         if (member.auditRetentionMillis() != AuditRecord.RETENTION_MILLIS_DEFAULT) {
             out.writeLong(member.auditRetentionMillis());
         }
@@ -101,13 +100,13 @@ public final class MembershipRows {
         var member = new MemberRecord(
                 MetaRows.idOf(key),
                 in.readText(),
-                CommandFields.readTexts(in),
-                CommandFields.readTexts(in),
+                in.readList(ByteReader::readText),
+                in.readList(ByteReader::readText),
                 in.readText(),
                 Flags.readEnum(MemberRecord.VotingStatus.values(), in),
                 in.readLong(),
                 in.readByte(),
-                CommandFields.readModules(in),
+                in.readList(ByteReader::readByte),
                 in.remaining() == 0 ? AuditRecord.RETENTION_MILLIS_DEFAULT : in.readLong());
         in.requireEnd();
         return member;

@@ -15,7 +15,6 @@ import io.althing.store.data.Flags;
 import io.althing.store.engine.Column;
 import io.althing.store.engine.Engine;
 import io.althing.store.engine.MemoryDirectory;
-import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
 
@@ -64,7 +63,7 @@ public final class SiteRows {
         out.writeVarint(site.lostWrites().revision())
                 .writeVarint(site.lostWrites().timeMillis());
         SiteChangeCodec.writeOptional(out, site.successor(), SiteChangeCodec::writeSuccessor);
-        SiteChangeCodec.writeList(out, site.standbys(), SiteChangeCodec::writeReport);
+        out.writeList(site.standbys(), SiteChangeCodec::writeReport);
         return out;
     }
 
@@ -78,7 +77,7 @@ public final class SiteRows {
                 in.readVarint(),
                 new LostWrites(in.readVarint(), in.readVarint()),
                 SiteChangeCodec.readOptional(in, SiteChangeCodec::readSuccessor),
-                SiteChangeCodec.readList(in, SiteChangeCodec::readReport));
+                in.readList(SiteChangeCodec::readReport));
     }
 
     public static byte[] encode(StandbyState standby) {
@@ -119,8 +118,7 @@ public final class SiteRows {
                 primary.membership(),
                 (key, row) -> out.writeBytes(Bytes.wrap(key)).writeBytes(Bytes.wrap(Objects.requireNonNull(row))));
         out.writeBytes(Bytes.EMPTY);
-        SiteChangeCodec.writeList(
-                out, List.copyOf(primary.alarms()), (to, alarm) -> to.writeBytes(Bytes.wrap(MetaRows.alarmKey(alarm))));
+        out.writeList(primary.alarms(), (to, alarm) -> to.writeBytes(Bytes.wrap(MetaRows.alarmKey(alarm))));
         writeSite(out, primary.site());
     }
 
@@ -131,8 +129,8 @@ public final class SiteRows {
                 in.readVarint(),
                 in.readLong(),
                 readMembership(in),
-                new TreeSet<>(SiteChangeCodec.readList(
-                        in, from -> MetaRows.decodeAlarm(from.readBytes().array()))),
+                new TreeSet<>(in.readList(
+                        from -> MetaRows.decodeAlarm(from.readBytes().array()))),
                 readSite(in));
     }
 
