@@ -56,6 +56,7 @@ public final class ControllerContext implements Executor {
     private final Consumer<Throwable> onFailure;
     private final Consumer<WorkCancelledException> onCancelled;
     private final List<ChangeFeed> feeds = new ArrayList<>();
+    private final OwnerThrottle throttle = new OwnerThrottle(this);
     private boolean isClosed;
 
     ControllerContext(
@@ -267,10 +268,19 @@ public final class ControllerContext implements Executor {
     ///
     /// @param name describes the task in the log if it is cancelled
     public void executeApart(String name, Runnable task) {
-        execute(
-                environment.hasScopes()
-                        ? () -> WorkScope.ofRequest(scopeName + ": " + name).enter(task)
-                        : task);
+        execute(inOwnScope(name, task));
+    }
+
+    /// Works like [#executeApart], but delays the task if those of its owner have occupied the scheduler
+    /// for long; see [OwnerThrottle].
+    public void executeFor(String owner, String name, Runnable task) {
+        execute(() -> throttle.add(owner, inOwnScope(name, task)));
+    }
+
+    private Runnable inOwnScope(String name, Runnable task) {
+        return environment.hasScopes()
+                ? () -> WorkScope.ofRequest(scopeName + ": " + name).enter(task)
+                : task;
     }
 
     /// Runs a task on the scheduler after a delay.

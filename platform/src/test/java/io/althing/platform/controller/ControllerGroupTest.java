@@ -136,6 +136,43 @@ class ControllerGroupTest {
         assertThat(events).containsExactly("pass 0");
     }
 
+    private void occupy(ControllerContext context, String owner, long millis) {
+        context.executeFor(owner, "step", () -> {
+            events.add(owner + " " + nowNanos / MILLI);
+            nowNanos += millis * MILLI;
+        });
+    }
+
+    @Test
+    void aBusyOwnerTakesTurnsAndThenGetsAQuarterOfTheThread() {
+        startAtLeader(context -> {
+            for (int i = 0; i < 6; i++) {
+                occupy(context, "busy", 1_000);
+            }
+            occupy(context, "other", 0);
+            context.schedule(4_000, () -> occupy(context, "other", 0));
+            return Controller.next(Controller.IDLE);
+        });
+        runUntil(30_000);
+        assertThat(String.join(", ", events))
+                .isEqualTo(
+                        "pass 0, busy 0, other 1000, busy 1000, busy 2000, other 4000, busy 9000, busy 10000, busy 17000");
+    }
+
+    @Test
+    void neitherAFrozenMachineNorAFailedTaskStopsAnOwner() {
+        startAtLeader(context -> {
+            occupy(context, "shop", 20_000);
+            context.executeFor("shop", "step", () -> {
+                throw new IllegalStateException("broken");
+            });
+            occupy(context, "shop", 0);
+            return Controller.next(Controller.IDLE);
+        });
+        runUntil(30_000);
+        assertThat(events).containsSubsequence("shop 0", "defect broken", "shop 20000");
+    }
+
     /// Runs the tasks up to a time, each after the member has answered all earlier requests.
     private void runUntil(long millis) {
         while (true) {
@@ -146,7 +183,7 @@ class ControllerGroupTest {
             synchronized (tasks) {
                 boolean isDue = !tasks.isEmpty() && tasks.peek().atNanos <= millis * MILLI;
                 next = isDue ? tasks.remove() : null;
-                nowNanos = isDue ? next.atNanos : millis * MILLI;
+                nowNanos = isDue ? Math.max(nowNanos, next.atNanos) : millis * MILLI;
             }
             if (next == null) {
                 return;

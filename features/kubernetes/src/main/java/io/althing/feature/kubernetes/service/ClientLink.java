@@ -22,7 +22,7 @@ import java.util.random.RandomGenerator;
 record ClientLink(ProtocolContext context, ReadQueue queue, Caller caller, WorkScope scope) implements StoreLink {
     @Override
     @SuppressWarnings("FutureReturnValueIgnored") // The inner future is returned through thenCompose.
-    public <T> CompletableFuture<T> begin(Supplier<CompletableFuture<T>> request) {
+    public <T> CompletableFuture<T> begin(String namespace, Supplier<CompletableFuture<T>> request) {
         try (var _ = scope.begin()) {
             return queue.submit(caller, 0, request).thenCompose(result -> result);
         }

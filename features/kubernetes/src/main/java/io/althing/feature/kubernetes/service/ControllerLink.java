@@ -6,20 +6,25 @@ import io.althing.feature.kubernetes.state.ObjectState;
 import io.althing.platform.controller.ControllerContext;
 import io.althing.store.command.ModuleResponse;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /// The [StoreLink] for a controller's requests, which run on the controller's scheduler.
 record ControllerLink(ControllerContext context) implements StoreLink {
+    private static final String NAME = "request for Kubernetes objects";
+
     @Override
     @SuppressWarnings("FutureReturnValueIgnored") // The inner future is returned through thenCompose.
-    public <T> CompletableFuture<T> begin(Supplier<CompletableFuture<T>> request) {
-        return CompletableFuture.supplyAsync(request, this).thenCompose(result -> result);
+    public <T> CompletableFuture<T> begin(String namespace, Supplier<CompletableFuture<T>> request) {
+        String team = context.ownerOf(namespace);
+        Executor throttled = task -> context.executeFor(team.isEmpty() ? namespace : team, NAME, task);
+        return CompletableFuture.supplyAsync(request, throttled).thenCompose(result -> result);
     }
 
     @Override
     public void execute(Runnable task) {
-        context.executeApart("request for Kubernetes objects", task);
+        context.executeApart(NAME, task);
     }
 
     @Override

@@ -44,12 +44,14 @@ final class ObjectSession implements ObjectApi {
         this.writer = new ObjectWriter(reader, service.writes, user);
     }
 
-    private <T> CompletableFuture<T> request(Supplier<CompletableFuture<T>> work) {
+    private <T> CompletableFuture<T> request(String namespace, Supplier<CompletableFuture<T>> work) {
         return ClusterFailures.translated(
                 link,
-                link.begin(() -> FirstObjects.exist(service.objects)
-                        ? work.get()
-                        : link.await(service.createFirstObjects(link)).thenCompose(_ -> work.get())));
+                link.begin(
+                        namespace,
+                        () -> FirstObjects.exist(service.objects)
+                                ? work.get()
+                                : link.await(service.createFirstObjects(link)).thenCompose(_ -> work.get())));
     }
 
     @Override
@@ -60,18 +62,20 @@ final class ObjectSession implements ObjectApi {
     @Override
     public CompletableFuture<List<Resource>> latestResources() {
         return ClusterFailures.translated(
-                link, link.begin(() -> link.catchUp().thenApplyAsync(_ -> resources(), link)));
+                link, link.begin("", () -> link.catchUp().thenApplyAsync(_ -> resources(), link)));
     }
 
     @Override
     public CompletableFuture<Resource> resolve(String group, String version, String plural) {
         return ClusterFailures.translated(
                 link,
-                link.begin(() -> service.objects.resource(group, version, plural) instanceof Resource known
-                        ? CompletableFuture.completedFuture(known)
-                        : link.catchUp()
-                                .thenApply(_ ->
-                                        service.objects.require(new ApiResource(group, version, plural, "", false)))));
+                link.begin(
+                        "",
+                        () -> service.objects.resource(group, version, plural) instanceof Resource known
+                                ? CompletableFuture.completedFuture(known)
+                                : link.catchUp()
+                                        .thenApply(_ -> service.objects.require(
+                                                new ApiResource(group, version, plural, "", false)))));
     }
 
     @Override
@@ -79,11 +83,13 @@ final class ObjectSession implements ObjectApi {
         if (subresource.equals("history")) {
             return history(type, namespace, name, 0, HISTORY_SHOWN).thenApply(ObjectSession::historyOf);
         }
-        return request(() -> reader.get(type, namespace, name).thenApply(object -> {
-            Resource resource = service.objects.require(type);
-            ObjectWriter.requireSubresource(resource, subresource);
-            return subresource.equals("scale") ? Scales.of(resource, object) : object;
-        }));
+        return request(
+                namespace,
+                () -> reader.get(type, namespace, name).thenApply(object -> {
+                    Resource resource = service.objects.require(type);
+                    ObjectWriter.requireSubresource(resource, subresource);
+                    return subresource.equals("scale") ? Scales.of(resource, object) : object;
+                }));
     }
 
     private static ObjectNode historyOf(List<ObjectChange> changes) {
@@ -101,22 +107,23 @@ final class ObjectSession implements ObjectApi {
 
     @Override
     public CompletableFuture<Written> create(ApiResource type, ObjectNode object, WriteOptions options) {
+        String namespace = Metadata.namespace(object);
         boolean isPod = type.equals(ApiResource.PODS);
         return switch (options.subresource()) {
-            case "" -> request(() -> writer.create(type, object, options));
+            case "" -> request(namespace, () -> writer.create(type, object, options));
             case "restore" ->
                 restore(
                         type,
-                        Metadata.namespace(object),
+                        namespace,
                         Metadata.name(object),
                         object.path("revision").asLong(),
                         options);
             case String name
             when isPod && name.equals("binding") ->
-                request(() -> writer.bind(object, options).thenApply(ObjectSession::success));
+                request(namespace, () -> writer.bind(object, options).thenApply(ObjectSession::success));
             case String name
             when isPod && name.equals("eviction") ->
-                request(() -> writer.evict(object, options).thenApply(deleted -> success(deleted.object())));
+                request(namespace, () -> writer.evict(object, options).thenApply(deleted -> success(deleted.object())));
             default -> CompletableFuture.failedFuture(ClusterFailures.unknownResource());
         };
     }
@@ -130,7 +137,7 @@ final class ObjectSession implements ObjectApi {
 
     @Override
     public CompletableFuture<Written> update(ApiResource type, ObjectNode object, WriteOptions options) {
-        return request(() -> writer.update(type, object, options));
+        return request(Metadata.namespace(object), () -> writer.update(type, object, options));
     }
 
     @Override
@@ -141,13 +148,13 @@ final class ObjectSession implements ObjectApi {
             PatchType patchType,
             JsonNode patch,
             WriteOptions options) {
-        return request(() -> writer.patch(type, namespace, name, patchType, patch, options));
+        return request(namespace, () -> writer.patch(type, namespace, name, patchType, patch, options));
     }
 
     @Override
     public CompletableFuture<Deleted> delete(
             ApiResource type, String namespace, String name, JsonNode deleteOptions, WriteOptions options) {
-        return request(() -> writer.delete(type, namespace, name, deleteOptions, options));
+        return request(namespace, () -> writer.delete(type, namespace, name, deleteOptions, options));
     }
 
     @Override
@@ -160,6 +167,7 @@ final class ObjectSession implements ObjectApi {
                     ClusterFailures.hasCode(failure, 404) ? CompletableFuture.completedFuture(null) : deleted);
         };
         return request(
+                namespace,
                 () -> reader.list(type, namespace, selection).thenCompose(part -> deleteFrom(part, 0, delete, 0)));
     }
 
@@ -181,23 +189,23 @@ final class ObjectSession implements ObjectApi {
 
     @Override
     public CompletableFuture<ListPart> list(ApiResource type, String namespace, ListOptions options) {
-        return request(() -> reader.list(type, namespace, options));
+        return request(namespace, () -> reader.list(type, namespace, options));
     }
 
     @Override
     public CompletableFuture<ObjectWatch> watch(ApiResource type, String namespace, ListOptions options) {
-        return request(() -> service.watches.open(reader, type, namespace, options));
+        return request(namespace, () -> service.watches.open(reader, type, namespace, options));
     }
 
     @Override
     public CompletableFuture<List<ObjectChange>> history(
             ApiResource type, String namespace, String name, long before, int limit) {
-        return request(() -> reader.history(type, namespace, name, before, limit));
+        return request(namespace, () -> reader.history(type, namespace, name, before, limit));
     }
 
     @Override
     public CompletableFuture<Written> restore(
             ApiResource type, String namespace, String name, long revision, WriteOptions options) {
-        return request(() -> writer.restore(type, namespace, name, revision, options));
+        return request(namespace, () -> writer.restore(type, namespace, name, revision, options));
     }
 }

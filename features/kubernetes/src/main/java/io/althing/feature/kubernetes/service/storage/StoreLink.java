@@ -12,7 +12,9 @@ import java.util.random.RandomGenerator;
 /// their work runs. All its futures complete on this executor.
 public interface StoreLink extends Executor {
     /// Starts a request on this executor. The future fails if too many requests are waiting.
-    <T> CompletableFuture<T> begin(Supplier<CompletableFuture<T>> request);
+    ///
+    /// @param namespace the namespace of the request; empty if it has none
+    <T> CompletableFuture<T> begin(String namespace, Supplier<CompletableFuture<T>> request);
 
     /// Returns a future that completes once this member has applied every log entry that was
     /// committed before this call.

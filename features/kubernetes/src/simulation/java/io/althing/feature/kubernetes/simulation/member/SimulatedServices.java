@@ -95,7 +95,7 @@ public final class SimulatedServices implements SimMember.Provider {
         }
 
         @Override
-        public <T> CompletableFuture<T> begin(Supplier<CompletableFuture<T>> request) {
+        public <T> CompletableFuture<T> begin(String namespace, Supplier<CompletableFuture<T>> request) {
             return CompletableFuture.supplyAsync(request, this).thenCompose(result -> result);
         }
 
