@@ -50,7 +50,8 @@ final class ApolloProtocol implements Protocol {
                                 .all(),
                         new ConfigRoutes(access, accessKeys, namespaces, sentReleases).all(),
                         notifications.all(),
-                        new OpenApi(context.member(), context.cacheFirstReads(), access, namespaces, callers).routes())
+                        new OpenApi(context.member(), context.cacheFirstReads(), access, namespaces, callers)
+                                .routes(context.watchExecutor()))
                 .flatMap(List::stream)
                 .toList();
         this.api = new ApolloApi(context.responseMemory(), metrics, routes);

@@ -55,6 +55,22 @@ class OpenApiTest {
     }
 
     @Test
+    void concurrentEditsAtOneMemberTakeOneEntryOfTheLogEach() throws Exception {
+        ok("POST", NAMESPACE + "/items", item("first", "1"));
+        long before = apollo.member.logged.get();
+        var responses = IntStream.range(0, 64)
+                .mapToObj(i -> HttpRequest.newBuilder(apollo.uri(NAMESPACE + "/items"))
+                        .header("Content-Type", "application/json")
+                        .POST(HttpRequest.BodyPublishers.ofString(item("key" + i, "1"))))
+                .map(request -> apollo.client.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString()))
+                .toList();
+        for (var response : responses) {
+            assertThat(ApolloFixture.await(response).statusCode()).isEqualTo(200);
+        }
+        assertThat(apollo.member.logged.get() - before).isEqualTo(64);
+    }
+
+    @Test
     void clientsGetItemsWithTheNextRelease() throws Exception {
         ok("POST", NAMESPACE + "/items", item("a", "1"));
         ok("PUT", NAMESPACE + "/items/b?createIfNotExists=true", item("b", "2"));

@@ -18,8 +18,8 @@ import java.util.function.UnaryOperator;
 
 /// Edits and releases the drafts of namespaces. Scripts change one item at a time, and may do so
 /// concurrently. So each edit reads the draft, writes it conditionally, and is retried after a
-/// conflict.
-record DraftEditor(ConfigAccess access) {
+/// conflict with another user or member.
+record DraftEditor(ConfigAccess access, EditQueues queues) {
     private static final int ATTEMPTS_MAX = 20;
 
     /// The state of a namespace as an editor sees it.
@@ -77,19 +77,21 @@ record DraftEditor(ConfigAccess access) {
     /// @param change computes the new file. It may be called several times, and may throw a
     ///     `RequestException`
     CompletableFuture<Long> edit(Caller caller, NamespaceId id, UnaryOperator<NamespaceFile> change) {
-        return retryOnConflict(
-                () -> read(caller, id).thenCompose(edited -> save(caller, id, edited, change.apply(edited.file()))),
-                ATTEMPTS_MAX);
+        return inTurn(
+                caller,
+                id,
+                () -> read(caller, id).thenCompose(edited -> save(caller, id, edited, change.apply(edited.file()))));
     }
 
     /// Saves an empty draft, unless the namespace exists.
     CompletableFuture<Long> create(Caller caller, NamespaceId id) {
-        return retryOnConflict(
+        return inTurn(
+                caller,
+                id,
                 () -> read(caller, id)
                         .thenCompose(edited -> edited.exists()
                                 ? CompletableFuture.completedFuture(edited.draft())
-                                : save(caller, id, edited, edited.file())),
-                ATTEMPTS_MAX);
+                                : save(caller, id, edited, edited.file())));
     }
 
     private CompletableFuture<Long> save(Caller caller, NamespaceId id, Edited edited, NamespaceFile file) {
@@ -98,20 +100,26 @@ record DraftEditor(ConfigAccess access) {
 
     /// Releases the draft. If there is no draft, releases the current content again.
     CompletableFuture<Long> release(Caller caller, NamespaceId id, String reason) {
-        return retryOnConflict(
-                () -> read(caller, id).thenCompose(edited -> {
-                    if (edited.isOutdated()) {
-                        // Save the rebased draft first, because only a stored draft can be checked and released.
-                        return save(caller, id, edited, edited.file()).thenCompose(_ -> release(caller, id, reason));
-                    }
-                    return access.write(
-                            caller,
-                            reason,
-                            edited.draft() == 0
-                                    ? new ConfigOperation.Publish(id, edited.file(), edited.release(), 0)
-                                    : new ConfigOperation.ReleaseDraft(id, edited.draft(), 0, 0));
-                }),
-                ATTEMPTS_MAX);
+        return inTurn(caller, id, () -> tryRelease(caller, id, reason));
+    }
+
+    private CompletableFuture<Long> tryRelease(Caller caller, NamespaceId id, String reason) {
+        return read(caller, id).thenCompose(edited -> {
+            if (edited.isOutdated()) {
+                // Save the rebased draft first, because only a stored draft can be checked and released.
+                return save(caller, id, edited, edited.file()).thenCompose(_ -> tryRelease(caller, id, reason));
+            }
+            return access.write(
+                    caller,
+                    reason,
+                    edited.draft() == 0
+                            ? new ConfigOperation.Publish(id, edited.file(), edited.release(), 0)
+                            : new ConfigOperation.ReleaseDraft(id, edited.draft(), 0, 0));
+        });
+    }
+
+    private CompletableFuture<Long> inTurn(Caller caller, NamespaceId id, Supplier<CompletableFuture<Long>> attempt) {
+        return queues.submit(caller, id, () -> retryOnConflict(attempt, ATTEMPTS_MAX));
     }
 
     private static CompletableFuture<Long> retryOnConflict(Supplier<CompletableFuture<Long>> attempt, int attempts) {

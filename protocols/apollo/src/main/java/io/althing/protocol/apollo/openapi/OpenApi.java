@@ -13,6 +13,7 @@ import io.althing.protocol.apollo.http.Namespaces;
 import io.althing.store.auth.Caller;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -34,8 +35,8 @@ public record OpenApi(
         }
     }
 
-    public List<ApolloRoute> routes() {
-        var drafts = new DraftEditor(access);
+    public List<ApolloRoute> routes(Executor executor) {
+        var drafts = new DraftEditor(access, new EditQueues(executor));
         return Stream.of(
                         new AppRoutes(this, drafts).all(),
                         new NamespaceRoutes(this).all(),
