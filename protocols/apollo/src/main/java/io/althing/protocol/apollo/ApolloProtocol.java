@@ -51,7 +51,7 @@ final class ApolloProtocol implements Protocol {
                         new ConfigRoutes(access, accessKeys, namespaces, sentReleases).all(),
                         notifications.all(),
                         new OpenApi(context.member(), context.cacheFirstReads(), access, namespaces, callers)
-                                .routes(context.watchExecutor()))
+                                .routes(context))
                 .flatMap(List::stream)
                 .toList();
         this.api = new ApolloApi(context.responseMemory(), metrics, routes);

@@ -76,10 +76,11 @@ record DraftEditor(ConfigAccess access, EditQueues queues) {
     ///
     /// @param change computes the new file. It may be called several times, and may throw a
     ///     `RequestException`
-    CompletableFuture<Long> edit(Caller caller, NamespaceId id, UnaryOperator<NamespaceFile> change) {
+    CompletableFuture<Long> edit(Caller caller, NamespaceId id, long bytes, UnaryOperator<NamespaceFile> change) {
         return inTurn(
                 caller,
                 id,
+                bytes,
                 () -> read(caller, id).thenCompose(edited -> save(caller, id, edited, change.apply(edited.file()))));
     }
 
@@ -88,6 +89,7 @@ record DraftEditor(ConfigAccess access, EditQueues queues) {
         return inTurn(
                 caller,
                 id,
+                0,
                 () -> read(caller, id)
                         .thenCompose(edited -> edited.exists()
                                 ? CompletableFuture.completedFuture(edited.draft())
@@ -99,8 +101,8 @@ record DraftEditor(ConfigAccess access, EditQueues queues) {
     }
 
     /// Releases the draft. If there is no draft, releases the current content again.
-    CompletableFuture<Long> release(Caller caller, NamespaceId id, String reason) {
-        return inTurn(caller, id, () -> tryRelease(caller, id, reason));
+    CompletableFuture<Long> release(Caller caller, NamespaceId id, long bytes, String reason) {
+        return inTurn(caller, id, bytes, () -> tryRelease(caller, id, reason));
     }
 
     private CompletableFuture<Long> tryRelease(Caller caller, NamespaceId id, String reason) {
@@ -118,8 +120,9 @@ record DraftEditor(ConfigAccess access, EditQueues queues) {
         });
     }
 
-    private CompletableFuture<Long> inTurn(Caller caller, NamespaceId id, Supplier<CompletableFuture<Long>> attempt) {
-        return queues.submit(caller, id, () -> retryOnConflict(attempt, ATTEMPTS_MAX));
+    private CompletableFuture<Long> inTurn(
+            Caller caller, NamespaceId id, long bytes, Supplier<CompletableFuture<Long>> attempt) {
+        return queues.submit(caller, id, bytes, () -> retryOnConflict(attempt, ATTEMPTS_MAX));
     }
 
     private static CompletableFuture<Long> retryOnConflict(Supplier<CompletableFuture<Long>> attempt, int attempts) {

@@ -140,7 +140,7 @@ record ItemRoutes(OpenApi api, DraftEditor drafts) {
     }
 
     private CompletableFuture<ApolloResponse> edit(Call call, Consumer<SortedMap<String, String>> change) {
-        return drafts.edit(call.caller(), call.id(), file -> {
+        return drafts.edit(call.caller(), call.id(), call.request().body().length(), file -> {
                     var items = new TreeMap<>(Namespaces.items(file));
                     change.accept(items);
                     return Namespaces.withItems(file, items);

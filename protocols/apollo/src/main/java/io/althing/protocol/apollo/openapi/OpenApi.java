@@ -3,6 +3,7 @@ package io.althing.protocol.apollo.openapi;
 import io.althing.feature.config.service.ConfigAccess;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.node.Member;
+import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.TokenCallers;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.platform.read.CacheFirstReads;
@@ -13,7 +14,6 @@ import io.althing.protocol.apollo.http.Namespaces;
 import io.althing.store.auth.Caller;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -35,8 +35,8 @@ public record OpenApi(
         }
     }
 
-    public List<ApolloRoute> routes(Executor executor) {
-        var drafts = new DraftEditor(access, new EditQueues(executor));
+    public List<ApolloRoute> routes(ProtocolContext context) {
+        var drafts = new DraftEditor(access, new EditQueues(context));
         return Stream.of(
                         new AppRoutes(this, drafts).all(),
                         new NamespaceRoutes(this).all(),

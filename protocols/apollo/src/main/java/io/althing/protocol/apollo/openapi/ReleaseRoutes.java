@@ -31,7 +31,8 @@ record ReleaseRoutes(OpenApi api, DraftEditor drafts) {
         if (BranchRoutes.isBranch(call.id().cluster())) {
             throw ApolloRequest.invalid("this cluster is a branch: release it with …/branches/NAME/releases");
         }
-        return drafts.release(call.caller(), call.id(), ReleaseJson.reason(call.request()))
+        return drafts.release(
+                        call.caller(), call.id(), call.request().body().length(), ReleaseJson.reason(call.request()))
                 .thenCompose(revision -> released(api, call, revision));
     }
 
