@@ -130,6 +130,10 @@ public final class ControllerContext implements Executor {
         return environment.clock().nanoTime();
     }
 
+    public OwnerThrottle throttle() {
+        return throttle;
+    }
+
     public RandomGenerator random() {
         return environment.random();
     }
@@ -268,19 +272,10 @@ public final class ControllerContext implements Executor {
     ///
     /// @param name describes the task in the log if it is cancelled
     public void executeApart(String name, Runnable task) {
-        execute(inOwnScope(name, task));
-    }
-
-    /// Works like [#executeApart], but delays the task if those of its owner have occupied the scheduler
-    /// for long; see [OwnerThrottle].
-    public void executeFor(String owner, String name, Runnable task) {
-        execute(() -> throttle.add(owner, inOwnScope(name, task)));
-    }
-
-    private Runnable inOwnScope(String name, Runnable task) {
-        return environment.hasScopes()
-                ? () -> WorkScope.ofRequest(scopeName + ": " + name).enter(task)
-                : task;
+        execute(
+                environment.hasScopes()
+                        ? () -> WorkScope.ofRequest(scopeName + ": " + name).enter(task)
+                        : task);
     }
 
     /// Runs a task on the scheduler after a delay.

@@ -1,80 +1,75 @@
 package io.althing.platform.controller;
 
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
-import java.util.Queue;
+import java.util.Set;
 
-/// Limits the tasks of each owner to a quarter of a controller's thread, after a burst of two
-/// seconds. Owners take turns, one task at a time. Use it only on the controller's scheduler.
-final class OwnerThrottle {
+/// Limits the work for each owner to a quarter of a controller's thread, after a burst of two
+/// seconds. An owner is a team, or a namespace without a team. Use it only on the controller's scheduler.
+///
+/// The controller starts no work for a paused owner. Work that has begun is never delayed, because it
+/// holds slots that other owners need.
+public final class OwnerThrottle {
     private static final System.Logger LOG = System.getLogger(OwnerThrottle.class.getName());
 
     /// A task adds this multiple of its duration to its owner's debt, which the time between its tasks pays off.
     private static final int DEBT_FACTOR = 3;
 
-    /// Above this debt, an owner pauses until only half of it is left.
-    private static final long DEBT_MILLIS_MAX = 6_000;
+    private static final long PAUSE_MILLIS = 3_000;
+    private static final long PAUSING_DEBT_NANOS = Duration.ofSeconds(6).toNanos();
 
     /// A frozen machine makes a task look very long, which must not stop its owner for minutes.
-    private static final long CHARGED_NANOS_MAX = Duration.ofSeconds(2).toNanos();
+    private static final long DEBT_NANOS_MAX = Duration.ofSeconds(15).toNanos();
 
     private final ControllerContext context;
-    private final Map<String, Account> accounts = new HashMap<>();
+
+    /// For each owner with a debt, the time at which it is paid off.
+    private final Map<String, Long> paidNanos = new HashMap<>();
+
+    private final Set<String> paused = new HashSet<>();
 
     OwnerThrottle(ControllerContext context) {
         this.context = context;
     }
 
-    void add(String owner, Runnable task) {
-        Account account = accounts.computeIfAbsent(owner, Account::new);
-        account.tasks.add(task);
-        if (account.tasks.size() == 1) {
-            context.execute(account::runNext);
+    /// Returns whether new work in a namespace must wait. The end of the pause wakes the controller.
+    public boolean isPaused(String namespace) {
+        return !paused.isEmpty() && paused.contains(ownerOf(namespace));
+    }
+
+    /// Charges the time since `beganNanos` to the owner of a namespace. Work outside of namespaces is
+    /// never paused, because all owners depend on it.
+    public void charge(String namespace, long beganNanos) {
+        String owner = ownerOf(namespace);
+        long nowNanos = context.nanoTime();
+        long debtNanos = debtNanos(owner, beganNanos) + DEBT_FACTOR * (nowNanos - beganNanos);
+        paidNanos.values().removeIf(nanos -> nanos - nowNanos <= 0);
+        paidNanos.put(owner, nowNanos + Math.min(debtNanos, DEBT_NANOS_MAX));
+        if (debtNanos > PAUSING_DEBT_NANOS && !namespace.isEmpty() && paused.add(owner)) {
+            LOG.log(System.Logger.Level.INFO, "event=controller_throttled owner={0}", owner);
+            resumeLater(owner);
         }
     }
 
-    private final class Account {
-        private final String owner;
-        private final Queue<Runnable> tasks = new ArrayDeque<>();
-        private long paidNanos = context.nanoTime();
-        private boolean hasPaused;
-
-        Account(String owner) {
-            this.owner = owner;
-            context.schedule(DEBT_MILLIS_MAX, this::removeWhenIdle);
-        }
-
-        private void removeWhenIdle() {
-            if (tasks.isEmpty() && paidNanos - context.nanoTime() <= 0) {
-                accounts.remove(owner);
+    private void resumeLater(String owner) {
+        context.schedule(PAUSE_MILLIS, () -> {
+            if (debtNanos(owner, context.nanoTime()) > PAUSING_DEBT_NANOS) {
+                resumeLater(owner);
             } else {
-                context.schedule(DEBT_MILLIS_MAX, this::removeWhenIdle);
+                paused.remove(owner);
+                context.wake();
             }
-        }
+        });
+    }
 
-        private void runNext() {
-            long nowNanos = context.nanoTime();
-            Duration debt = Duration.ofNanos(Math.max(0, paidNanos - nowNanos));
-            if (debt.toMillis() > DEBT_MILLIS_MAX) {
-                if (!hasPaused) {
-                    LOG.log(System.Logger.Level.INFO, "event=controller_throttled owner={0}", owner);
-                }
-                hasPaused = true;
-                context.schedule(debt.toMillis() - DEBT_MILLIS_MAX / 2, this::runNext);
-                return;
-            }
-            try {
-                tasks.element().run();
-            } finally {
-                long endNanos = context.nanoTime();
-                paidNanos = endNanos + debt.toNanos() + DEBT_FACTOR * Math.min(endNanos - nowNanos, CHARGED_NANOS_MAX);
-                tasks.remove();
-                if (!tasks.isEmpty()) {
-                    context.execute(this::runNext);
-                }
-            }
-        }
+    private long debtNanos(String owner, long atNanos) {
+        return Math.max(0, paidNanos.getOrDefault(owner, atNanos) - atNanos);
+    }
+
+    private String ownerOf(String namespace) {
+        String team = context.ownerOf(namespace);
+        return team.isEmpty() ? namespace : team;
     }
 }

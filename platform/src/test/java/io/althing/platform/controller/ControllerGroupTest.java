@@ -136,41 +136,36 @@ class ControllerGroupTest {
         assertThat(events).containsExactly("pass 0");
     }
 
-    private void occupy(ControllerContext context, String owner, long millis) {
-        context.executeFor(owner, "step", () -> {
-            events.add(owner + " " + nowNanos / MILLI);
-            nowNanos += millis * MILLI;
-        });
-    }
-
-    @Test
-    void aBusyOwnerTakesTurnsAndThenGetsAQuarterOfTheThread() {
+    /// Returns the seconds at which a controller with endless work in a namespace starts a task.
+    private List<Long> startsOfTasks(String namespace, long taskMillis, long untilMillis) {
+        List<Long> starts = new ArrayList<>();
         startAtLeader(context -> {
-            for (int i = 0; i < 6; i++) {
-                occupy(context, "busy", 1_000);
+            assertThat(context.throttle().isPaused("other")).isFalse();
+            if (context.throttle().isPaused(namespace)) {
+                return Controller.next(Controller.IDLE);
             }
-            occupy(context, "other", 0);
-            context.schedule(4_000, () -> occupy(context, "other", 0));
-            return Controller.next(Controller.IDLE);
+            starts.add(nowNanos / MILLI / 1_000);
+            nowNanos += taskMillis * MILLI;
+            context.throttle().charge(namespace, nowNanos - taskMillis * MILLI);
+            return Controller.next(0);
         });
-        runUntil(30_000);
-        assertThat(String.join(", ", events))
-                .isEqualTo(
-                        "pass 0, busy 0, other 1000, busy 1000, busy 2000, other 4000, busy 9000, busy 10000, busy 17000");
+        runUntil(untilMillis);
+        return starts;
     }
 
     @Test
-    void neitherAFrozenMachineNorAFailedTaskStopsAnOwner() {
-        startAtLeader(context -> {
-            occupy(context, "shop", 20_000);
-            context.executeFor("shop", "step", () -> {
-                throw new IllegalStateException("broken");
-            });
-            occupy(context, "shop", 0);
-            return Controller.next(Controller.IDLE);
-        });
-        runUntil(30_000);
-        assertThat(events).containsSubsequence("shop 0", "defect broken", "shop 20000");
+    void aBusyNamespaceGetsAQuarterOfTheThreadAfterItsBurst() {
+        assertThat(startsOfTasks("shop", 1_000, 15_000)).containsExactly(0L, 1L, 2L, 6L, 10L, 14L);
+    }
+
+    @Test
+    void aFrozenMachineCausesOnlyAShortPause() {
+        assertThat(startsOfTasks("shop", 60_000, 70_000)).containsExactly(0L, 69L);
+    }
+
+    @Test
+    void workOutsideOfNamespacesIsNeverPaused() {
+        assertThat(startsOfTasks("", 2_000, 7_000)).containsExactly(0L, 2L, 4L, 6L);
     }
 
     /// Runs the tasks up to a time, each after the member has answered all earlier requests.

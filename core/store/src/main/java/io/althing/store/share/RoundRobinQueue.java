@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.Objects;
 import java.util.SequencedCollection;
 import java.util.SequencedMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +56,16 @@ public final class RoundRobinQueue<T> {
         return byOwner.keySet().stream()
                 .filter(owner -> !running.isFullFor(owner))
                 .min(Comparator.comparingLong(running::heldBy))
+                .orElse(null);
+    }
+
+    /// Works like [#nextOwner], but returns the item, and passes over those that may not start now.
+    public @Nullable T next(FairSlots running, Predicate<T> mayStart) {
+        return byOwner.entrySet().stream()
+                .filter(own -> !running.isFullFor(own.getKey()))
+                .sorted(Comparator.comparingLong(own -> running.heldBy(own.getKey())))
+                .flatMap(own -> own.getValue().stream().filter(mayStart).findFirst().stream())
+                .findFirst()
                 .orElse(null);
     }
 

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -35,6 +36,7 @@ final class KeyedWork {
     private record Delayed(long dueMillis, ObjectKey key, String owner) {}
 
     private final UnaryOperator<String> ownerOfNamespace;
+    private final Predicate<ObjectKey> mayStart;
     private final RoundRobinQueue<ObjectKey> ready = new RoundRobinQueue<>();
     private final FairSlots runningSlots = new FairSlots(RUNNING_MAX);
     private final FairSlots delayedSlots = new FairSlots(Long.MAX_VALUE);
@@ -59,7 +61,8 @@ final class KeyedWork {
 
     private long nextSweepMillis = Long.MAX_VALUE;
 
-    KeyedWork(UnaryOperator<String> ownerOfNamespace) {
+    KeyedWork(UnaryOperator<String> ownerOfNamespace, Predicate<String> isNamespacePaused) {
+        this.mayStart = key -> !isNamespacePaused.test(key.namespace());
         this.ownerOfNamespace = ownerOfNamespace;
         this.sweep = new FairSweep(Stream::empty, ownerOfNamespace, _ -> true);
     }
@@ -159,11 +162,12 @@ final class KeyedWork {
             add(key);
         }
         continueSweep(nowMillis);
-        String owner = ready.nextOwner(runningSlots);
-        if (owner == null) {
+        ObjectKey key = ready.next(runningSlots, mayStart);
+        if (key == null) {
             return null;
         }
-        ObjectKey key = ready.removeFirst(owner);
+        String owner = Objects.requireNonNull(owners.get(key));
+        ready.remove(owner, key);
         runningSlots.add(owner, 1);
         cancelDelay(key);
         running.put(key, false);
@@ -202,7 +206,7 @@ final class KeyedWork {
     /// Returns the time at which [#take] should be called next: 0 for now, and [Long#MAX_VALUE] if
     /// nothing is scheduled.
     long dueMillis() {
-        if (ready.nextOwner(runningSlots) != null || sweep.canAdvance()) {
+        if (ready.next(runningSlots, mayStart) != null || sweep.canAdvance()) {
             return 0;
         }
         return Math.min(delayed.isEmpty() ? Long.MAX_VALUE : delayed.first().dueMillis, nextSweepMillis);

@@ -36,7 +36,7 @@ public final class ReconcilerContext {
 
     ReconcilerContext(
             String name, ControllerContext platform, StoredObjects stored, ObjectApi api, EventRecorder events) {
-        this.work = new KeyedWork(platform::ownerOf);
+        this.work = new KeyedWork(platform::ownerOf, platform.throttle()::isPaused);
         this.name = name;
         this.platform = platform;
         this.stored = stored;

@@ -93,9 +93,12 @@ public final class ReconcilerGroup implements Controller, ObjectFeed.Listener {
             KeyedWork work = each.context.work;
             for (int i = 0; i < STARTS_MAX && work.take(dateMillis) instanceof ObjectKey key; i++) {
                 each.counts.reconciles.increment();
-                var _ = completedFuture(key)
-                        .thenCompose(_ -> reconcile(each, key))
-                        .whenCompleteAsync((_, failure) -> ended(each, key, failure), platform);
+                var result = completedFuture(key).thenCompose(_ -> reconcile(each, key));
+                var _ = result.whenCompleteAsync((_, failure) -> ended(each, key, failure), platform);
+                if (!result.isDone()) {
+                    // Its first write runs before the next pass, and may pause its owner.
+                    break;
+                }
             }
             each.counts.waiting = work.waiting();
             dueMillis = Math.min(dueMillis, work.dueMillis());

@@ -12,19 +12,20 @@ import java.util.random.RandomGenerator;
 
 /// The [StoreLink] for a controller's requests, which run on the controller's scheduler.
 record ControllerLink(ControllerContext context) implements StoreLink {
-    private static final String NAME = "request for Kubernetes objects";
-
     @Override
     @SuppressWarnings("FutureReturnValueIgnored") // The inner future is returned through thenCompose.
     public <T> CompletableFuture<T> begin(String namespace, Supplier<CompletableFuture<T>> request) {
-        String team = context.ownerOf(namespace);
-        Executor throttled = task -> context.executeFor(team.isEmpty() ? namespace : team, NAME, task);
-        return CompletableFuture.supplyAsync(request, throttled).thenCompose(result -> result);
+        Executor charged = task -> execute(() -> {
+            long beganNanos = context.nanoTime();
+            task.run();
+            context.throttle().charge(namespace, beganNanos);
+        });
+        return CompletableFuture.supplyAsync(request, charged).thenCompose(result -> result);
     }
 
     @Override
     public void execute(Runnable task) {
-        context.executeApart(NAME, task);
+        context.executeApart("request for Kubernetes objects", task);
     }
 
     @Override

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -31,7 +32,7 @@ class FrameTest {
 
     @Test
     void aKeyThatIsAddedWhileItRunsRunsOnceMore() {
-        var work = new KeyedWork(_ -> "");
+        var work = new KeyedWork(_ -> "", _ -> false);
         work.add(KEY);
         assertThat(work.take(0)).isEqualTo(KEY);
         work.add(KEY);
@@ -45,7 +46,7 @@ class FrameTest {
 
     @Test
     void theDelayAfterFailuresDoublesUpToHalfAMinute() {
-        var work = new KeyedWork(_ -> "");
+        var work = new KeyedWork(_ -> "", _ -> false);
         work.add(KEY);
         List<Long> delays = new ArrayList<>();
         for (long now = 0; delays.size() < 80; now = work.dueMillis()) {
@@ -58,7 +59,7 @@ class FrameTest {
 
     @Test
     void anExpensiveFailureIsRetriedLateUnlessTheObjectChanges() {
-        var work = new KeyedWork(_ -> "");
+        var work = new KeyedWork(_ -> "", _ -> false);
         work.add(KEY);
         assertThat(work.take(0)).isEqualTo(KEY);
         work.end(KEY, true, 0);
@@ -70,7 +71,7 @@ class FrameTest {
 
     @Test
     void aRestingKeyWaitsEvenIfItChangesAndDelaysNoOther() {
-        var work = new KeyedWork(_ -> "");
+        var work = new KeyedWork(_ -> "", _ -> false);
         var other = PODS.key("shop", "other");
         work.add(KEY);
         assertThat(work.take(0)).isEqualTo(KEY);
@@ -96,7 +97,7 @@ class FrameTest {
         var all =
                 IntStream.range(0, 100).mapToObj(i -> PODS.key("shop", "p" + i)).toList();
         var open = new TreeSet<>(all);
-        var work = new KeyedWork(_ -> "");
+        var work = new KeyedWork(_ -> "", _ -> false);
         work.limit(4, () -> List.copyOf(open).stream());
         all.forEach(work::add);
         var failedOnce = new HashSet<ObjectKey>();
@@ -115,7 +116,7 @@ class FrameTest {
 
     @Test
     void aFullQueueKeepsTheDelaysThatEndFirst() {
-        var work = new KeyedWork(_ -> "");
+        var work = new KeyedWork(_ -> "", _ -> false);
         work.limit(4, Stream::empty);
         IntStream.range(0, 10).forEach(i -> work.addAt(PODS.key("shop", "p" + i), 1_000_000));
         work.addAt(KEY, 5);
@@ -193,7 +194,7 @@ class FrameTest {
 
     @Test
     void aTeamThatFillsTheQueueDelaysNoKeyOfAnother() {
-        var work = new KeyedWork(namespace -> namespace);
+        var work = new KeyedWork(namespace -> namespace, _ -> false);
         work.limit(64, Stream::empty);
         var late = PODS.key("bank", "late");
         work.addAt(late, 9);
@@ -211,7 +212,7 @@ class FrameTest {
         var all = Stream.of("auction", "bank")
                 .flatMap(team -> IntStream.range(0, 1_000).mapToObj(i -> PODS.key(team, "p" + i)))
                 .toList();
-        var work = new KeyedWork(namespace -> namespace);
+        var work = new KeyedWork(namespace -> namespace, _ -> false);
         work.limit(64, all::stream);
         for (int sweep = 0; sweep < 2; sweep++) {
             work.sweepAgain();
@@ -229,7 +230,7 @@ class FrameTest {
     @Test
     void aSweepFindsTheRemainingKeysOfADeletedTeam() {
         var teams = new HashSet<>(List.of("shop"));
-        var work = new KeyedWork(namespace -> teams.contains(namespace) ? namespace : "");
+        var work = new KeyedWork(namespace -> teams.contains(namespace) ? namespace : "", _ -> false);
         work.limit(64, () -> IntStream.range(0, 100).mapToObj(i -> PODS.key("shop", "p" + i)));
         work.sweepAgain();
         var done = new HashSet<ObjectKey>();
@@ -241,5 +242,22 @@ class FrameTest {
             }
         }
         assertThat(done).hasSize(100);
+    }
+
+    @Test
+    void aPausedNamespaceTakesNoSlotsAndKeepsItsOrder() {
+        Set<String> paused = new HashSet<>(Set.of("busy"));
+        var work = new KeyedWork(_ -> "", paused::contains);
+        for (int i = 0; i < 20; i++) {
+            work.add(new ObjectKey("", "pods", "busy", "pod" + i));
+        }
+        var other = new ObjectKey("", "pods", "other", "pod");
+        work.add(other);
+        assertThat(work.take(0)).isEqualTo(other);
+        assertThat(work.take(0)).isNull();
+        assertThat(work.dueMillis()).isEqualTo(Long.MAX_VALUE);
+
+        paused.clear();
+        assertThat(work.take(0)).isEqualTo(new ObjectKey("", "pods", "busy", "pod0"));
     }
 }

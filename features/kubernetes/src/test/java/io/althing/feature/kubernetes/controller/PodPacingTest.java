@@ -14,22 +14,18 @@ import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectKey;
 import io.althing.feature.kubernetes.object.UserInfo;
 import io.althing.feature.kubernetes.service.SoloApi;
-import io.althing.platform.SoloMember;
 import io.althing.platform.controller.ControllerSpec;
 import io.althing.store.auth.Caller;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Runs single reconciles of ReplicaSets with very small pods, and checks which of them must wait.
+/// Runs one reconcile of a ReplicaSet with very small pods, and checks whether the next one must wait.
 @Timeout(120)
 class PodPacingTest {
     private static final WriteOptions OPTIONS = WriteOptions.by("test");
@@ -47,7 +43,15 @@ class PodPacingTest {
     @CsvSource({"0, 100, false", "200, 210, true", "210, 210, true", "220, 210, true"})
     void onlyALargeSetRestsWhetherItGrowsOrNot(int pods, int replicas, boolean rests) throws Exception {
         api.create(NAMESPACES, NAMESPACES.newObject("", "shop"), OPTIONS).join();
-        ObjectNode set = createSet("web", replicas);
+        ObjectNode wanted = REPLICA_SETS.newObject("shop", "web");
+        wanted.withObject("/spec").put("replicas", replicas);
+        wanted.withObject("/spec/selector/matchLabels").put("app", "web");
+        wanted.withObject("/spec/template/metadata/labels").put("app", "web");
+        wanted.withArray("/spec/template/spec/containers")
+                .addObject()
+                .put("name", "web")
+                .put("image", "web");
+        ObjectNode set = api.create(REPLICA_SETS, wanted, OPTIONS).join().object();
         for (int i = 0; i < pods; i++) {
             ObjectNode pod = PodCreator.fromTemplate(set, "-");
             Metadata.of(pod).put("name", "web-" + i);
@@ -63,45 +67,6 @@ class PodPacingTest {
 
         context.work.add(key);
         assertThat(context.work.waiting()).as("keys that are ready").isEqualTo(rests ? 0 : 1);
-    }
-
-    @Test
-    void manySetsShareOnePaceWhichDoesNotDelayASmallSet() throws Exception {
-        api.create(NAMESPACES, NAMESPACES.newObject("", "shop"), OPTIONS).join();
-        var member = (SoloMember) solo.context.member();
-        member.clock = InstantSource.fixed(member.clock.instant());
-        List<ObjectKey> keys = IntStream.range(0, 8)
-                .mapToObj(i -> REPLICA_SETS.keyOf(createSet("web" + i, i < 7 ? 100 : 3)))
-                .toList();
-        ReconcilerContext context = contextWithUnusedQueue();
-        ObjectReconciler reconciler = ReplicaSetReconciler.SPEC.create().apply(context);
-        assertThat(podsAfterReconciling(context, reconciler, keys)).isEqualTo(503);
-
-        member.clock = InstantSource.offset(member.clock, Duration.ofSeconds(2));
-        assertThat(context.work.take(context.nowMillis())).isEqualTo(keys.get(5));
-        assertThat(podsAfterReconciling(context, reconciler, keys)).isEqualTo(603);
-    }
-
-    private static long podsAfterReconciling(
-            ReconcilerContext context, ObjectReconciler reconciler, List<ObjectKey> keys) throws Exception {
-        CompletableFuture<?> last = CompletableFuture.completedFuture(null);
-        for (ObjectKey key : keys) {
-            last = last.thenComposeAsync(_ -> reconciler.reconcile(key), context.platform());
-        }
-        return last.thenApplyAsync(_ -> context.stored().keys(PODS, null).count(), context.platform())
-                .get();
-    }
-
-    private ObjectNode createSet(String name, int replicas) {
-        ObjectNode wanted = REPLICA_SETS.newObject("shop", name);
-        wanted.withObject("/spec").put("replicas", replicas);
-        wanted.withObject("/spec/selector/matchLabels").put("app", "web");
-        wanted.withObject("/spec/template/metadata/labels").put("app", "web");
-        wanted.withArray("/spec/template/spec/containers")
-                .addObject()
-                .put("name", "web")
-                .put("image", "web");
-        return api.create(REPLICA_SETS, wanted, OPTIONS).join().object();
     }
 
     /// No controller takes keys from this context's queue, so a rest lasts however slow the test is.

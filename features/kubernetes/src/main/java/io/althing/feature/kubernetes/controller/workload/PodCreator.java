@@ -48,7 +48,6 @@ public final class PodCreator {
     private static final int SUFFIX_LENGTH = 5;
 
     private final ReconcilerContext context;
-    private final CreationPace pace = new CreationPace();
 
     /// The names of the pods whose creation has an unknown outcome, by the owner's `uid`. Such a
     /// pod can still appear, so the next attempt reuses its name and cannot create a duplicate.
@@ -60,7 +59,7 @@ public final class PodCreator {
 
     /// Returns how many pods one reconcile may create from the owner's template.
     public static int countMax(JsonNode owner) {
-        return Math.clamp(PODS_BYTES_MAX / templateBytes(owner), 1, PODS_MAX);
+        return Math.clamp(PODS_BYTES_MAX / ObjectMemory.of(owner.path("spec").path("template")), 1, PODS_MAX);
     }
 
     /// Builds a pod from the owner's `spec.template`. The pod has a `generateName`, but no name
@@ -85,24 +84,18 @@ public final class PodCreator {
         return Owners.adopt(pod, owner);
     }
 
-    /// Names and creates pods, and records events about their owner. Then it calls [#rest]. If the
-    /// owner must wait for its [CreationPace], this creates nothing and schedules its next reconcile.
+    /// Names and creates pods, and records events about their owner. Then it calls [#rest]. If
+    /// the namespace is paused meanwhile, the first pods cause a later reconcile, which creates the others.
     public CompletableFuture<?> create(JsonNode owner, List<ObjectNode> pods) {
-        String uid = Metadata.uid(owner);
-        String team = context.platform().ownerOf(Metadata.namespace(owner));
-        long bytes = pods.size() * podBytes(templateBytes(owner));
-        long waitMillis = pace.acquire(team, uid, bytes, context.platform().nowMillis());
-        if (waitMillis > 0 && context.stored().keyOfUid(uid) instanceof ObjectKey key) {
-            context.normal(owner, "CreationDelayed", "Further pods wait, because many pods were created just now");
-            context.enqueueAfter(key, waitMillis);
-            rest(owner, 0);
-            return completedFuture(null);
-        }
         CompletableFuture<?> last = completedFuture(null);
         for (int from = 0; from < pods.size(); from = 2 * from + 1) {
             List<ObjectNode> batch = pods.subList(from, Math.min(pods.size(), 2 * from + 1));
-            last = last.thenCompose(_ -> CompletableFuture.allOf(
-                    batch.stream().map(pod -> createOne(owner, pod)).toArray(CompletableFuture<?>[]::new)));
+            boolean isFirst = from == 0;
+            last = last.thenCompose(_ -> !isFirst
+                            && context.platform().throttle().isPaused(Metadata.namespace(owner))
+                    ? completedFuture(null)
+                    : CompletableFuture.allOf(
+                            batch.stream().map(pod -> createOne(owner, pod)).toArray(CompletableFuture<?>[]::new)));
         }
         return last.thenRun(() -> rest(owner, pods.size()));
     }
@@ -113,7 +106,7 @@ public final class PodCreator {
         String uid = Metadata.uid(owner);
         if (context.stored().keyOfUid(uid) instanceof ObjectKey key) {
             int all = context.stored().countTagged(PODS, key.namespace(), ObjectTags.controller(uid));
-            context.rest(key, restMillis(templateBytes(owner), created, all));
+            context.rest(key, restMillis(ObjectMemory.of(owner.path("spec").path("template")), created, all));
         }
     }
 
@@ -121,18 +114,10 @@ public final class PodCreator {
     ///
     /// @param all the number of the owner's pods, including the new ones
     static long restMillis(long templateBytes, int created, int all) {
-        long podBytes = podBytes(templateBytes);
+        long podBytes = Math.max(POD_BYTES_MIN, templateBytes + POD_OVERHEAD_BYTES);
         return all * podBytes <= BURST_BYTES
                 ? 0
                 : created * podBytes / CREATED_BYTES_PER_MILLI + all * podBytes / READ_BYTES_PER_MILLI;
-    }
-
-    private static long templateBytes(JsonNode owner) {
-        return ObjectMemory.of(owner.path("spec").path("template"));
-    }
-
-    private static long podBytes(long templateBytes) {
-        return Math.max(POD_BYTES_MIN, templateBytes + POD_OVERHEAD_BYTES);
     }
 
     private CompletableFuture<?> createOne(JsonNode owner, ObjectNode pod) {
