@@ -195,7 +195,7 @@ public final class Chaos implements AutoCloseable {
             if (steps % STEPS_PER_PROGRESS_LINE == 0) {
                 out.accept(progress(steps, (System.nanoTime() - startNanos) / MINUTE_NANOS));
             }
-            Throwable trouble = clientLoad.failure();
+            Throwable trouble = clientLoad.failure() instanceof Throwable own ? own : availabilityProbe.failure();
             if (trouble != null) {
                 throw new AssertionError(trouble.getMessage(), trouble);
             }
@@ -223,17 +223,14 @@ public final class Chaos implements AutoCloseable {
     }
 
     private void observeLeader() {
-        ChaosCluster.CurrentLeader currentLeader =
-                ChaosCluster.leader(chaosCluster.raftViews()).orElse(NO_LEADER);
+        ChaosCluster.CurrentLeader currentLeader = chaosCluster.leader().orElse(NO_LEADER);
         runTimeline.leaderObserved(System.nanoTime(), currentLeader.member(), currentLeader.term());
     }
 
     /// Pauses all clients and checks all responses so far.
     private void endEpoch() throws IOException {
         long fromNanos = System.nanoTime();
-        for (MemberProcess memberProcess : chaosCluster.members()) {
-            chaosCluster.awaitServing(memberProcess);
-        }
+        chaosCluster.members().forEach(chaosCluster::awaitServing);
         ClientHistory clientHistory = clientLoad.quiesce();
         chaosCluster.awaitEqualStates(EQUAL_LIMIT);
         try {

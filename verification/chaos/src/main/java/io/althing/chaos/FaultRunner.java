@@ -104,7 +104,8 @@ final class FaultRunner {
     /// Returns the current leader, or `before` if there is none. An earlier fault of this step may
     /// have caused an election.
     private MemberProcess leaderNow(MemberProcess before) {
-        return ChaosCluster.leader(chaosCluster.raftViews())
+        return chaosCluster
+                .leader()
                 .map(currentLeader -> chaosCluster.member(currentLeader.member()))
                 .orElse(before);
     }

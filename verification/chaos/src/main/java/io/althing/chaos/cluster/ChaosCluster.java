@@ -102,6 +102,11 @@ public final class ChaosCluster implements AutoCloseable {
         return memberProcesses.get(member);
     }
 
+    /// Returns the members' URLs for clients.
+    public List<String> endpoints() {
+        return memberProcesses.stream().map(member -> member.client.endpoint()).toList();
+    }
+
     public int size() {
         return memberProcesses.size();
     }
@@ -159,8 +164,8 @@ public final class ChaosCluster implements AutoCloseable {
 
     /// Returns the member that reports itself as the leader in the highest term, or empty if none
     /// does.
-    public static Optional<CurrentLeader> leader(Map<Integer, MemberClient.RaftView> raftViews) {
-        return raftViews.entrySet().stream()
+    public Optional<CurrentLeader> leader() {
+        return raftViews().entrySet().stream()
                 .filter(each -> each.getValue().isLeader())
                 .map(each -> new CurrentLeader(each.getKey(), each.getValue().term()))
                 .max(Comparator.comparingLong(CurrentLeader::term));
@@ -172,7 +177,7 @@ public final class ChaosCluster implements AutoCloseable {
     public MemberProcess awaitLeader() {
         MemberProcess[] leader = new MemberProcess[1];
         Polling.await("a leader", LEADER_LIMIT, () -> {
-            leader(raftViews()).ifPresent(found -> leader[0] = member(found.member));
+            leader().ifPresent(found -> leader[0] = member(found.member));
             return leader[0] != null;
         });
         return leader[0];

@@ -12,22 +12,13 @@ public interface FaultPlan {
     ///
     /// @param afterNanos the delay from the start of the step to the start of the fault
     /// @param seed the seed for choosing the target and the details
-    record PlannedFault(FaultKind kind, long afterNanos, long lastsNanos, long seed) {
-        long endNanos() {
-            return afterNanos + lastsNanos;
-        }
-    }
+    record PlannedFault(FaultKind kind, long afterNanos, long lastsNanos, long seed) {}
 
     /// One or more overlapping faults, ordered by their start, followed by a quiet time without
     /// faults.
     record Step(List<PlannedFault> faults, long quietNanos) {
         public Step {
             faults = List.copyOf(faults);
-        }
-
-        /// Returns the time from the start of the step until its last fault ends.
-        public long nanos() {
-            return faults.stream().mapToLong(PlannedFault::endNanos).max().orElse(0);
         }
     }
 }

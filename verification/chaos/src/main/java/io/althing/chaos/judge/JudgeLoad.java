@@ -23,7 +23,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Real clients of one protocol, whose history another project's checker judges: etcd's validator,
 /// or Porcupine. Each step of the fault plan is one round with its own history.
@@ -159,11 +158,6 @@ public final class JudgeLoad implements ClientLoad {
     /// Returns the number of answered reads and writes in the rounds that have passed.
     private long operations() {
         return totals[0] + totals[1];
-    }
-
-    @Override
-    public @Nullable Throwable failure() {
-        return availabilityProbe.failure();
     }
 
     @Override

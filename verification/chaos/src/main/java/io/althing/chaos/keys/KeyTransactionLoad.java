@@ -64,8 +64,7 @@ public final class KeyTransactionLoad implements ClientLoad {
         Path folder = Files.createDirectories(root.resolve("second-cluster"));
         this.availabilityProbe = availabilityProbe;
         this.second = new ChaosCluster(folder, 1, program, false, WallClocks.ofMachine(folder), 1_000, List.of());
-        this.homeEndpoints =
-                home.members().stream().map(member -> member.client.endpoint()).toList();
+        this.homeEndpoints = home.endpoints();
         this.althing = Althing.connect(homeEndpoints, AlthingOptions.defaults().lazily());
         this.random = new SplittableRandom(seed);
     }
@@ -76,7 +75,7 @@ public final class KeyTransactionLoad implements ClientLoad {
         ShardAdmin admin = althing.shards().admin();
         persist("the map is created", () -> {
             admin.addCluster("home", homeEndpoints);
-            admin.addCluster("second", List.of(second.member(0).client.endpoint()));
+            admin.addCluster("second", second.endpoints());
             admin.move(Bytes.EMPTY, Bytes.of("n"), "home", _ -> {});
             admin.move(Bytes.of("n"), Bytes.EMPTY, "second", _ -> {});
         });
@@ -180,7 +179,7 @@ public final class KeyTransactionLoad implements ClientLoad {
 
     @Override
     public @Nullable Throwable failure() {
-        return failure == null ? availabilityProbe.failure() : failure;
+        return failure;
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.althing.chaos.load;
 import io.althing.chaos.cluster.ChaosCluster;
 import io.althing.simulation.workload.RecordedCall;
 import io.althing.store.command.Command;
+import io.althing.store.command.CommandResult;
 import io.althing.store.data.Bytes;
 import io.althing.testkit.process.Polling;
 import java.time.Duration;
@@ -71,13 +72,13 @@ public final class AvailabilityProbe implements AutoCloseable {
         return write(probeWrites.command(Bytes.utf8("healed"), value), List.of(value), member, limit) != null;
     }
 
-    /// Retries a write until it gets a response, and returns that call. Returns null if the limit
+    /// Retries a write until it gets a response, and returns its result. Returns null if the limit
     /// passes first.
     ///
     /// @param member the index of the member to use, or a negative number to try all members in
     ///     turn
     @Nullable
-    RecordedCall write(Command command, List<String> values, int member, Duration limit) {
+    CommandResult write(Command command, List<String> values, int member, Duration limit) {
         long endNanos = System.nanoTime() + limit.toNanos();
         Command next = command;
         List<String> itsValues = values;
@@ -90,7 +91,7 @@ public final class AvailabilityProbe implements AutoCloseable {
             RecordedCall recordedCall = done.orTimeout(2 * GrpcRequestRecorder.GIVE_UP_MILLIS, TimeUnit.MILLISECONDS)
                     .join();
             if (recordedCall.ending() == RecordedCall.Ending.ANSWERED) {
-                return recordedCall;
+                return recordedCall.result();
             }
             if (command instanceof Command.Put put) {
                 // Each attempt needs a unique value, so that the checks can tell which attempt took effect.

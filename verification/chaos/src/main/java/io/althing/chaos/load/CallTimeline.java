@@ -4,6 +4,7 @@ import io.althing.simulation.workload.RecordedCall;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.LongStream;
 
 /// Records the latencies of calls for each second, and the times at which the [ContinuousWriter]
 /// succeeded. Thread-safe.
@@ -19,8 +20,7 @@ public final class CallTimeline {
 
     private final long beganNanos;
     private final List<Second> seconds = new ArrayList<>();
-    private long[] micros = new long[64];
-    private int answered;
+    private LongStream.Builder micros = LongStream.builder();
     private int failed;
     private long calls;
     private long[] successes = new long[1024];
@@ -38,10 +38,7 @@ public final class CallTimeline {
             failed++;
             return;
         }
-        if (answered == micros.length) {
-            micros = Arrays.copyOf(micros, 2 * answered);
-        }
-        micros[answered++] = (atNanos - recordedCall.begunNanos) / 1_000;
+        micros.add((atNanos - recordedCall.begunNanos) / 1_000);
     }
 
     /// Records a successful write of the [ContinuousWriter]. A time before the previous one is
@@ -56,10 +53,9 @@ public final class CallTimeline {
 
     private void turnTo(long nowNanos) {
         while (nowNanos - beganNanos >= (seconds.size() + 1) * SECOND) {
-            long[] sorted = Arrays.copyOf(micros, answered);
-            Arrays.sort(sorted);
-            seconds.add(new Second(answered, at(sorted, 0.5), at(sorted, 0.99), failed));
-            answered = 0;
+            long[] sorted = micros.build().sorted().toArray();
+            seconds.add(new Second(sorted.length, at(sorted, 0.5), at(sorted, 0.99), failed));
+            micros = LongStream.builder();
             failed = 0;
         }
     }
@@ -84,10 +80,10 @@ public final class CallTimeline {
         int at = Arrays.binarySearch(successes, 0, successCount, fromNanos);
         int first = Math.max(1, at < 0 ? -at - 1 : at);
         long longest = 0;
-        for (int i = first; i <= successCount && i > 0; i++) {
+        for (int i = first; i <= successCount; i++) {
             boolean isOpen = i == successCount;
             long end = isOpen ? toNanos : successes[i];
-            longest = successCount == 0 ? longest : Math.max(longest, end - successes[i - 1]);
+            longest = Math.max(longest, end - successes[i - 1]);
             if (end >= toNanos) {
                 break;
             }

@@ -25,9 +25,11 @@ public interface ClientLoad extends AutoCloseable {
     /// @throws AssertionError if the clients do not stop in time
     ClientHistory quiesce();
 
-    /// Returns an unexpected failure of a client, or null if there was none.
-    @Nullable
-    Throwable failure();
+    /// Returns an unexpected failure of a client, or null if there was none. Clients that run on
+    /// the recorder of the [AvailabilityProbe] report their failures there instead.
+    default @Nullable Throwable failure() {
+        return null;
+    }
 
     /// Returns the number of checks that were made while the clients worked, in addition to those
     /// of the histories.

@@ -20,7 +20,7 @@ final class GrpcHistoryRecorder {
     private final GrpcRequestRecorder recorder;
     private final List<MemberWatch> witnesses = new ArrayList<>();
     private SortedMap<Long, List<KeyEvent>> history = new TreeMap<>();
-    private Map<Long, Long> firstToldNanos = new HashMap<>();
+    private final Map<Long, Long> firstToldNanos = new HashMap<>();
     private long since;
     private long unbrokenTo;
     private long observed;
@@ -72,13 +72,8 @@ final class GrpcHistoryRecorder {
     /// Returns the time at which each revision was first reported. Afterwards, only the times of
     /// revisions after `upTo` are kept.
     Map<Long, Long> takeFirstObserved(long upTo) {
-        Map<Long, Long> taken = firstToldNanos;
-        firstToldNanos = new HashMap<>();
-        taken.forEach((revision, atNanos) -> {
-            if (revision > upTo) {
-                firstToldNanos.put(revision, atNanos);
-            }
-        });
+        Map<Long, Long> taken = new HashMap<>(firstToldNanos);
+        firstToldNanos.keySet().removeIf(revision -> revision <= upTo);
         return taken;
     }
 

@@ -173,21 +173,6 @@ final class GrpcRequestRecorder implements AutoCloseable {
         return recordedCall;
     }
 
-    private void end(
-            RecordedCall recordedCall,
-            RecordedCall.Ending how,
-            @Nullable CommandResult commandResult,
-            long atNanos,
-            Consumer<RecordedCall> then) {
-        open--;
-        recordedCall.end(how, commandResult, atNanos);
-        callTimeline.ended(recordedCall, atNanos);
-        if (commandResult != null) {
-            observedRevision = Math.max(observedRevision, commandResult.revision());
-        }
-        then.accept(recordedCall);
-    }
-
     /// Receives the single response of a call.
     private final class Answer<A> implements StreamObserver<A> {
         private final RecordedCall recordedCall;
@@ -210,30 +195,30 @@ final class GrpcRequestRecorder implements AutoCloseable {
         public void onError(Throwable error) {
             long atNanos = System.nanoTime();
             CommandResult.Failure failure = CallErrors.failure(error);
-            execute(() -> {
-                if (failure != null) {
-                    end(
-                            recordedCall,
-                            RecordedCall.Ending.ANSWERED,
-                            new CommandResult.Failed(recordedCall.floorRevision, failure),
-                            atNanos,
-                            then);
-                } else {
-                    end(recordedCall, CallErrors.of(error), null, atNanos, then);
-                }
-            });
+            if (failure != null) {
+                var failed = new CommandResult.Failed(recordedCall.floorRevision, failure);
+                end(RecordedCall.Ending.ANSWERED, failed, atNanos);
+            } else {
+                end(CallErrors.of(error), null, atNanos);
+            }
         }
 
         @Override
         public void onCompleted() {
-            long atNanos = System.nanoTime();
-            CommandResult answer = commandResult;
-            execute(() -> end(
-                    recordedCall,
-                    answer == null ? RecordedCall.Ending.UNKNOWN : RecordedCall.Ending.ANSWERED,
-                    answer,
-                    atNanos,
-                    then));
+            var how = commandResult == null ? RecordedCall.Ending.UNKNOWN : RecordedCall.Ending.ANSWERED;
+            end(how, commandResult, System.nanoTime());
+        }
+
+        private void end(RecordedCall.Ending how, @Nullable CommandResult result, long atNanos) {
+            execute(() -> {
+                open--;
+                recordedCall.end(how, result, atNanos);
+                callTimeline.ended(recordedCall, atNanos);
+                if (result != null) {
+                    observedRevision = Math.max(observedRevision, result.revision());
+                }
+                then.accept(recordedCall);
+            });
         }
     }
 

@@ -58,20 +58,15 @@ final class KeyValueClients {
         if (RequestGenerator.isWrite(what)) {
             List<String> values = new ArrayList<>();
             Command command = requestGenerator.command(what, random.get(client), values);
-            recorder.write(
-                    client, member(client), command, values, recordedCall -> handleResponse(recordedCall, client));
+            recorder.write(client, member(client), command, values, this::handleResponse);
         } else {
             RangeQuery query = requestGenerator.query(what, random.get(client));
-            recorder.read(
-                    client,
-                    member(client),
-                    query,
-                    RequestGenerator.isLocal(what),
-                    recordedCall -> handleResponse(recordedCall, client));
+            recorder.read(client, member(client), query, RequestGenerator.isLocal(what), this::handleResponse);
         }
     }
 
-    private void handleResponse(RecordedCall recordedCall, int client) {
+    private void handleResponse(RecordedCall recordedCall) {
+        int client = recordedCall.client;
         CommandResult commandResult = recordedCall.result();
         if (commandResult != null) {
             requestGenerator.remember(commandResult);
@@ -85,7 +80,7 @@ final class KeyValueClients {
             // Retrying is safe: both attempts have the same condition, so only one of them can succeed.
             List<String> values = new ArrayList<>();
             Command again = requestGenerator.withFreshValues(guarded, values);
-            recorder.write(client, member(client), again, values, next -> handleResponse(next, client));
+            recorder.write(client, member(client), again, values, this::handleResponse);
         } else {
             think(client, commandResult == null ? UNREACHED_NANOS : THINK_NANOS);
         }

@@ -3,6 +3,7 @@ package io.althing.chaos.load;
 import io.althing.simulation.workload.RecordedCall;
 import io.althing.simulation.workload.RequestGenerator;
 import io.althing.store.command.Command;
+import io.althing.store.command.CommandResult;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.testkit.process.Polling;
@@ -10,14 +11,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import org.jspecify.annotations.Nullable;
 
 /// A load that uses keys, watches, leases, and locks as etcd's clients build them. It sends the
 /// simulator's requests over real connections.
 public final class KeyValueLoad implements ClientLoad {
     private static final int KEYS = 6;
     private static final int CALLS_MAX = 15_000;
-    private static final long WORK_NANOS = 60_000_000_000L;
     private static final Duration WIPE_LIMIT = Duration.ofSeconds(30);
     private static final Duration EVENTS_LIMIT = Duration.ofSeconds(60);
 
@@ -60,7 +59,7 @@ public final class KeyValueLoad implements ClientLoad {
 
     @Override
     public boolean isPauseDue(long workedNanos) {
-        return workedNanos > WORK_NANOS || recorder.call(recorder::callCount) > CALLS_MAX;
+        return ClientLoad.super.isPauseDue(workedNanos) || recorder.call(recorder::callCount) > CALLS_MAX;
     }
 
     /// Pauses the clients, deletes all keys, and returns the history since the previous pause.
@@ -72,20 +71,16 @@ public final class KeyValueLoad implements ClientLoad {
         });
         availabilityProbe.stop();
         Command wipe = new Command.DeleteRange(new KeyRange(Bytes.EMPTY, null), true);
-        RecordedCall wiped = availabilityProbe.write(wipe, List.of(), -1, WIPE_LIMIT);
+        CommandResult wiped = availabilityProbe.write(wipe, List.of(), -1, WIPE_LIMIT);
         if (wiped == null) {
             throw new AssertionError("not within " + WIPE_LIMIT.toSeconds() + " s: everything is deleted");
         }
-        long upTo = revision(wiped);
+        long upTo = wiped.revision();
         Polling.await(
                 "watchers at all members receive all events up to revision " + upTo,
                 EVENTS_LIMIT,
                 () -> recorder.call(() -> grpcHistoryRecorder.haveAllObserved(upTo)));
         return recorder.call(() -> take(upTo));
-    }
-
-    private static long revision(RecordedCall recordedCall) {
-        return recordedCall.result() == null ? 0 : recordedCall.result().revision();
     }
 
     private ClientHistory take(long upTo) {
@@ -112,11 +107,6 @@ public final class KeyValueLoad implements ClientLoad {
                         .toList(),
                 leaseLockClients.takeSessions(),
                 leaseLockClients.resources());
-    }
-
-    @Override
-    public @Nullable Throwable failure() {
-        return availabilityProbe.failure();
     }
 
     /// Returns the number of revisions that the history recorder has received, summed over all

@@ -36,11 +36,8 @@ final class RetryingWriter {
         return failed.get();
     }
 
+    /// Starts the next write, unless the clients are stopped.
     void start() {
-        next();
-    }
-
-    private void next() {
         if (!recorder.isStopped()) {
             attempt(System.nanoTime());
         }
@@ -51,13 +48,13 @@ final class RetryingWriter {
         recorder.write(CLIENT, member, probeWrites.command(KEY, value), List.of(value), recordedCall -> {
             if (recordedCall.ending() == RecordedCall.Ending.ANSWERED) {
                 done.incrementAndGet();
-                recorder.after(Math.max(REST_NANOS, probeWrites.rest().toNanos()), this::next);
+                recorder.after(Math.max(REST_NANOS, probeWrites.rest().toNanos()), this::start);
                 return;
             }
             member = (member + 1) % recorder.size();
             if (System.nanoTime() - begunNanos > TIMEOUT_NANOS) {
                 failed.incrementAndGet();
-                recorder.after(REST_NANOS, this::next);
+                recorder.after(REST_NANOS, this::start);
             } else {
                 recorder.after(AGAIN_NANOS, () -> attempt(begunNanos));
             }

@@ -66,30 +66,26 @@ final class WatchClients {
         }
 
         void stop() {
-            WatchConnection current = stream;
-            if (current != null) {
-                current.close();
+            if (stream != null) {
+                stream.close();
             }
             stream = null;
             recordedWatch = null;
         }
 
         private void startRecording(long from) {
-            RecordedWatch next = new RecordedWatch(watchFilter, from);
-            recordedWatch = next;
-            recordedWatches.add(next);
+            recordedWatch = new RecordedWatch(watchFilter, from);
+            recordedWatches.add(recordedWatch);
         }
 
         private void open() {
-            RecordedWatch current = recordedWatch;
-            WatchConnection before = stream;
-            if (before != null) {
-                before.close();
+            if (stream != null) {
+                stream.close();
             }
-            if (current != null) {
+            if (recordedWatch != null) {
                 int member = random.nextInt(recorder.size());
                 stream = new WatchConnection(
-                        recorder, member, watchFilter, Math.max(current.from, current.upTo() + 1), this);
+                        recorder, member, watchFilter, Math.max(recordedWatch.from, recordedWatch.upTo() + 1), this);
             }
         }
 
@@ -97,14 +93,13 @@ final class WatchClients {
         /// watch to a random member.
         private void checkProgress(int expectedRun) {
             recorder.after(random.nextLong(500, 3_000) * MILLI, () -> {
-                WatchConnection current = stream;
                 if (recordedWatch == null || life != expectedRun) {
                     return;
                 }
                 if (random.nextInt(4) == 0) {
                     open();
-                } else if (current != null) {
-                    current.askForProgress();
+                } else if (stream != null) {
+                    stream.askForProgress();
                 }
                 checkProgress(expectedRun);
             });
@@ -112,26 +107,23 @@ final class WatchClients {
 
         @Override
         public void events(List<KeyEvent> keyEvents, long revision) {
-            RecordedWatch current = recordedWatch;
-            if (current != null) {
-                current.add(keyEvents, revision);
+            if (recordedWatch != null) {
+                recordedWatch.add(keyEvents, revision);
             }
         }
 
         @Override
         public void progress(long revision) {
-            RecordedWatch current = recordedWatch;
             // Ignore a progress notification for a revision before the watch's start revision.
-            if (current != null && revision >= current.from) {
-                current.add(List.of(), revision);
+            if (recordedWatch != null && revision >= recordedWatch.from) {
+                recordedWatch.add(List.of(), revision);
             }
         }
 
         @Override
         public void compacted(long revision) {
-            RecordedWatch current = recordedWatch;
-            if (current != null) {
-                current.checkCompacted(revision);
+            if (recordedWatch != null) {
+                recordedWatch.checkCompacted(revision);
                 startRecording(revision + 1);
                 ended();
             }

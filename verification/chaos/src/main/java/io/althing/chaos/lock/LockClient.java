@@ -87,7 +87,8 @@ public final class LockClient {
                     new ProtectedRegister(launchArguments.register()),
                     new ProtectedKey(althing, launchArguments.isFenced()));
             for (ContendedResource what : WORK) {
-                LockWorker lockWorker = new LockWorker(what, althing, resources, seeds.split(), breaks, this::say);
+                LockWorker lockWorker =
+                        new LockWorker(what, althing.locks(), resources, seeds.split(), breaks, this::say);
                 Thread.ofPlatform()
                         .daemon()
                         .name(what.label())

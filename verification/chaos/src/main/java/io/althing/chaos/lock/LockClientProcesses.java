@@ -1,18 +1,20 @@
 package io.althing.chaos.lock;
 
 import com.google.common.util.concurrent.Uninterruptibles;
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.testkit.process.Polling;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -35,17 +37,17 @@ final class LockClientProcesses implements AutoCloseable {
     private final LockClientReports lockClientReports;
     private final RevisionClock revisionClock;
     private final SplittableRandom random;
-    private final LockClientProcess[] processes = new LockClientProcess[COUNT];
+
+    /// The latest process with each index.
+    private final Map<Integer, LockClientProcess> processes = new ConcurrentSkipListMap<>();
 
     /// Hands the index of a process that is about to write to a waiting fault thread.
     private final BlockingQueue<Integer> ready = new SynchronousQueue<>();
 
     private final List<Thread> faultThreads = new ArrayList<>();
 
-    /// The indexes of the processes that currently have a fault. This object's lock also guards
-    /// `processes`.
-    @GuardedBy("this")
-    private final Set<Integer> harmed = new HashSet<>();
+    /// The indexes of the processes that currently have a fault.
+    private final Set<Integer> harmed = ConcurrentHashMap.newKeySet();
 
     private List<ProcessFault> processFaults = new ArrayList<>();
     private volatile boolean isQuiet = true;
@@ -83,10 +85,8 @@ final class LockClientProcesses implements AutoCloseable {
         LockClient.LaunchArguments its = new LockClient.LaunchArguments(
                 launchArguments.endpoints(), launchArguments.register(), random.nextLong(), launchArguments.isFenced());
         try {
-            processes[number] = new LockClientProcess(
-                    its,
-                    folder.resolve("holder" + (number + 1) + ".log"),
-                    lockClientReport -> received(number, lockClientReport));
+            Path log = folder.resolve("holder" + (number + 1) + ".log");
+            processes.put(number, new LockClientProcess(its, log, report -> received(number, report)));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot start a client process: " + e.getMessage(), e);
         }
@@ -114,9 +114,9 @@ final class LockClientProcesses implements AutoCloseable {
             while (!isQuiet) {
                 LockSupport.parkNanos(chance.nextLong(200, 1_500) * MILLI);
                 Integer victim = ready.poll(READY_MILLIS, TimeUnit.MILLISECONDS);
-                if (victim != null && !isQuiet && begin(victim)) {
+                if (victim != null && !isQuiet && harmed.add(victim)) {
                     injectFaults(victim, chance);
-                    end(victim);
+                    harmed.remove(victim);
                 }
             }
         } catch (InterruptedException e) {
@@ -124,14 +124,6 @@ final class LockClientProcesses implements AutoCloseable {
         } catch (IOException | RuntimeException e) {
             unexpected = e;
         }
-    }
-
-    private synchronized boolean begin(int victim) {
-        return harmed.add(victim);
-    }
-
-    private synchronized void end(int victim) {
-        harmed.remove(victim);
     }
 
     private void injectFaults(int victim, SplittableRandom chance) throws IOException {
@@ -153,7 +145,7 @@ final class LockClientProcesses implements AutoCloseable {
     }
 
     private synchronized LockClientProcess process(int number) {
-        return processes[number];
+        return Objects.requireNonNull(processes.get(number));
     }
 
     private synchronized void note(ProcessFault processFault) {
@@ -171,7 +163,7 @@ final class LockClientProcesses implements AutoCloseable {
     @Nullable
     synchronized Throwable failure() {
         for (int i = 0; i < COUNT; i++) {
-            LockClientProcess process = processes[i];
+            LockClientProcess process = processes.get(i);
             if (process != null && process.hasFailed()) {
                 return new AssertionError("holder " + (i + 1) + " has ended by itself: see holder" + (i + 1) + ".log");
             }
@@ -187,24 +179,18 @@ final class LockClientProcesses implements AutoCloseable {
         isQuiet = true;
         faultThreads.forEach(Uninterruptibles::joinUninterruptibly);
         faultThreads.clear();
-        for (LockClientProcess each : all()) {
-            each.pauseWork();
-        }
+        processes.values().forEach(LockClientProcess::pauseWork);
         Polling.await("all client processes are idle", REST_LIMIT, () -> {
             Throwable wrong = failure();
             if (wrong != null) {
                 throw new AssertionError(wrong);
             }
-            return all().stream().allMatch(LockClientProcess::isIdle);
+            return processes.values().stream().allMatch(LockClientProcess::isIdle);
         });
     }
 
-    private synchronized List<LockClientProcess> all() {
-        return List.of(processes.clone());
-    }
-
     void resume() {
-        all().forEach(LockClientProcess::resumeWork);
+        processes.values().forEach(LockClientProcess::resumeWork);
         injectFaults();
     }
 
@@ -214,10 +200,6 @@ final class LockClientProcesses implements AutoCloseable {
         synchronized (this) {
             isClosed = true;
         }
-        for (LockClientProcess process : processes) {
-            if (process != null) {
-                process.kill();
-            }
-        }
+        processes.values().forEach(LockClientProcess::kill);
     }
 }

@@ -16,10 +16,7 @@ final class LockClientReports {
     private final Map<Long, Long> ttlSeconds = new HashMap<>();
     private final Map<Long, Integer> processes = new HashMap<>();
     private final Map<String, Long> failures = new TreeMap<>();
-    private List<LockClientReport.Granted> grants = new ArrayList<>();
-    private List<LockClientReport.SafetyChecked> safeLooks = new ArrayList<>();
-    private List<LockClientReport.Refused> refused = new ArrayList<>();
-    private List<LockClientReport.Failed> strange = new ArrayList<>();
+    private ReportBatch batch = new ReportBatch();
     private long unsafeLooks;
     private long lost;
 
@@ -32,7 +29,11 @@ final class LockClientReports {
             List<LockClientReport.Granted> grants,
             List<LockClientReport.SafetyChecked> safeLooks,
             List<LockClientReport.Refused> refused,
-            List<LockClientReport.Failed> unexpected) {}
+            List<LockClientReport.Failed> unexpected) {
+        ReportBatch() {
+            this(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        }
+    }
 
     synchronized void add(int process, LockClientReport lockClientReport) {
         switch (lockClientReport) {
@@ -40,16 +41,16 @@ final class LockClientReports {
                 ttlSeconds.put(session, ttl);
                 processes.put(session, process);
             }
-            case LockClientReport.Granted granted -> grants.add(granted);
+            case LockClientReport.Granted granted -> batch.grants.add(granted);
             case LockClientReport.SafetyChecked safetyChecked
-            when safetyChecked.isSafe() -> safeLooks.add(safetyChecked);
+            when safetyChecked.isSafe() -> batch.safeLooks.add(safetyChecked);
             case LockClientReport.SafetyChecked _ -> unsafeLooks++;
-            case LockClientReport.Refused its -> refused.add(its);
+            case LockClientReport.Refused its -> batch.refused.add(its);
             case LockClientReport.Released(var _, var isLost) -> lost += isLost ? 1 : 0;
             case LockClientReport.Failed failed -> {
                 failures.merge(failed.kind(), 1L, Long::sum);
                 if (!EXPECTED.contains(failed.kind())) {
-                    strange.add(failed);
+                    batch.unexpected.add(failed);
                 }
             }
             case LockClientReport.AboutToWrite _, LockClientReport.Idle _ -> {}
@@ -58,12 +59,9 @@ final class LockClientReports {
 
     /// Returns the reports so far and forgets them.
     synchronized ReportBatch takeReports() {
-        ReportBatch reportBatch = new ReportBatch(grants, safeLooks, refused, strange);
-        grants = new ArrayList<>();
-        safeLooks = new ArrayList<>();
-        refused = new ArrayList<>();
-        strange = new ArrayList<>();
-        return reportBatch;
+        ReportBatch taken = batch;
+        batch = new ReportBatch();
+        return taken;
     }
 
     /// Returns the TTL of a session, or 0 if the session is unknown.

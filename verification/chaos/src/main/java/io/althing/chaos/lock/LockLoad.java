@@ -50,9 +50,7 @@ public final class LockLoad implements ClientLoad {
         this.availabilityProbe = availabilityProbe;
         this.isFenced = isFenced;
         this.registerServer = new RegisterServer(isFenced);
-        List<String> endpoints = chaosCluster.members().stream()
-                .map(memberProcess -> memberProcess.client.endpoint())
-                .toList();
+        List<String> endpoints = chaosCluster.endpoints();
         this.lockClientProcesses = new LockClientProcesses(
                 new LockClient.LaunchArguments(endpoints, registerServer.uri(), 0, isFenced),
                 folder,
@@ -130,8 +128,7 @@ public final class LockLoad implements ClientLoad {
 
     @Override
     public @Nullable Throwable failure() {
-        Throwable its = lockClientProcesses.failure();
-        return its == null ? availabilityProbe.failure() : its;
+        return lockClientProcesses.failure();
     }
 
     @Override

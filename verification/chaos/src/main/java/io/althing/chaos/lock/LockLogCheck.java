@@ -3,6 +3,7 @@ package io.althing.chaos.lock;
 import io.althing.feature.coordination.state.CoordinationQueries;
 import io.althing.feature.coordination.state.CoordinationQueries.Holder;
 import io.althing.feature.coordination.state.CoordinationQueries.QueuedOwner;
+import io.althing.feature.coordination.state.CoordinationQueries.ResourceStatus;
 import io.althing.feature.coordination.state.CoordinationTables;
 import io.althing.feature.coordination.state.OwnerId;
 import io.althing.feature.coordination.state.ResourceId;
@@ -36,13 +37,11 @@ final class LockLogCheck {
     /// The end revision of a hold or session that has not ended.
     static final long OPEN = Long.MAX_VALUE;
 
-    private static final CoordinationQueries.ResourceStatus NOTHING =
-            new CoordinationQueries.ResourceStatus(0, 0, 0, List.of(), List.of());
+    private static final ResourceStatus NOTHING = new ResourceStatus(0, 0, 0, List.of(), List.of());
 
     private final KeyspaceReplay keys = new KeyspaceReplay();
     private final CoordinationQueries coordinationQueries = new CoordinationQueries(keys);
-    private final Map<ContendedResource, CoordinationQueries.ResourceStatus> resourceStatuses =
-            new EnumMap<>(ContendedResource.class);
+    private final Map<ContendedResource, ResourceStatus> resourceStatuses = new EnumMap<>(ContendedResource.class);
     private final Map<ContendedResource, Long> greatest = new EnumMap<>(ContendedResource.class);
     private final Map<ContendedResource, Long> servedPlaces = new EnumMap<>(ContendedResource.class);
     private final Set<String> came = new HashSet<>();
@@ -122,9 +121,8 @@ final class LockLogCheck {
             }
         }
         for (ContendedResource what : touched) {
-            CoordinationQueries.ResourceStatus before = resourceStatuses.getOrDefault(what, NOTHING);
-            CoordinationQueries.ResourceStatus after =
-                    coordinationQueries.status(what.whole().id(), 1_000);
+            ResourceStatus before = resourceStatuses.getOrDefault(what, NOTHING);
+            ResourceStatus after = coordinationQueries.status(what.whole().id(), 1_000);
             resourceStatuses.put(what, after);
             requireNotExceeded(what, after);
             line(what, before, after);
@@ -150,7 +148,7 @@ final class LockLogCheck {
         }
     }
 
-    private void requireNotExceeded(ContendedResource what, CoordinationQueries.ResourceStatus resourceStatus) {
+    private void requireNotExceeded(ContendedResource what, ResourceStatus resourceStatus) {
         List<Holder> holders = resourceStatus.holders();
         boolean isAlone = holders.stream().anyMatch(each -> each.exclusive() > 0);
         Checks.require(
@@ -176,12 +174,9 @@ final class LockLogCheck {
 
     /// Checks that each owner enters a queue only once; a second time would mean that it lost its
     /// place. The exception is a time-limited grant that expired before the owner learned of it.
-    private void line(
-            ContendedResource what,
-            CoordinationQueries.ResourceStatus before,
-            CoordinationQueries.ResourceStatus after) {
+    private void line(ContendedResource what, ResourceStatus before, ResourceStatus after) {
         for (QueuedOwner each : after.inLine()) {
-            boolean isNew = before.inLine().stream().noneMatch(known -> known.equals(each));
+            boolean isNew = !before.inLine().contains(each);
             Checks.require(
                     !isNew
                             || came.add(name(what, each.ownerId())) && !held.containsKey(name(what, each.ownerId()))
@@ -199,21 +194,9 @@ final class LockLogCheck {
         return what.label() + "/" + who.session() + "/" + who.owner();
     }
 
-    private void holders(
-            ContendedResource what,
-            CoordinationQueries.ResourceStatus before,
-            CoordinationQueries.ResourceStatus after) {
-        for (Holder each : before.holders()) {
-            if (after.holders().stream().noneMatch(still -> still.ownerId().equals(each.ownerId()))) {
-                ends.put(new LockHold(what, each.ownerId().session(), each.token()), revision);
-            }
-        }
-        List<Holder> fresh = new ArrayList<>();
-        for (Holder each : after.holders()) {
-            if (before.holders().stream().noneMatch(known -> known.ownerId().equals(each.ownerId()))) {
-                fresh.add(each);
-            }
-        }
+    private void holders(ContendedResource what, ResourceStatus before, ResourceStatus after) {
+        without(before, after).forEach(each -> ends.put(hold(what, each), revision));
+        List<Holder> fresh = new ArrayList<>(without(after, before));
         fresh.sort(Comparator.comparingLong(each -> place(before, each.ownerId())));
         for (Holder each : fresh) {
             granted(what, each);
@@ -221,11 +204,22 @@ final class LockLogCheck {
         }
         // Mark the remaining holds as open again, because a hold that ended above may have the same session and
         // token.
-        after.holders()
-                .forEach(each -> ends.put(new LockHold(what, each.ownerId().session(), each.token()), OPEN));
+        after.holders().forEach(each -> ends.put(hold(what, each), OPEN));
     }
 
-    private static long place(CoordinationQueries.ResourceStatus resourceStatus, OwnerId who) {
+    /// Returns the holders in `status` whose owners hold nothing in `other`.
+    private static List<Holder> without(ResourceStatus status, ResourceStatus other) {
+        List<OwnerId> owners = other.holders().stream().map(Holder::ownerId).toList();
+        return status.holders().stream()
+                .filter(each -> !owners.contains(each.ownerId()))
+                .toList();
+    }
+
+    private static LockHold hold(ContendedResource what, Holder holder) {
+        return new LockHold(what, holder.ownerId().session(), holder.token());
+    }
+
+    private static long place(ResourceStatus resourceStatus, OwnerId who) {
         return resourceStatus.inLine().stream()
                 .filter(each -> each.ownerId().equals(who))
                 .mapToLong(QueuedOwner::place)
@@ -241,8 +235,7 @@ final class LockLogCheck {
                 () -> "the token of " + holder + " does not grow: " + what.label() + " was at " + last
                         + " before revision " + revision);
         greatest.put(what, revision);
-        var hold = new LockHold(what, holder.ownerId().session(), holder.token());
-        if (held.put(name(what, holder.ownerId()), hold) instanceof LockHold earlier) {
+        if (held.put(name(what, holder.ownerId()), hold(what, holder)) instanceof LockHold earlier) {
             Checks.require(
                     what == ContendedResource.LIMITED,
                     () -> holder.ownerId() + " is granted " + what.label() + " a second time at revision " + revision);
@@ -252,11 +245,7 @@ final class LockLogCheck {
 
     /// Checks that a new holder was next in the queue. Only an unfair lock may be granted to a new
     /// request ahead of waiting ones.
-    private void served(
-            ContendedResource what,
-            Holder holder,
-            CoordinationQueries.ResourceStatus before,
-            CoordinationQueries.ResourceStatus after) {
+    private void served(ContendedResource what, Holder holder, ResourceStatus before, ResourceStatus after) {
         long place = place(before, holder.ownerId());
         if (place == OPEN) {
             Checks.require(
@@ -275,7 +264,7 @@ final class LockLogCheck {
         servedPlaces.put(what, place);
         for (QueuedOwner each : before.inLine()) {
             Checks.require(
-                    each.place() >= place || after.inLine().stream().noneMatch(each::equals),
+                    each.place() >= place || !after.inLine().contains(each),
                     () -> holder.ownerId() + " is granted " + what.label() + " at revision " + revision + " before "
                             + each);
         }

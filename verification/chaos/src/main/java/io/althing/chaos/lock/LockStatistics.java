@@ -2,7 +2,6 @@ package io.althing.chaos.lock;
 
 import io.althing.chaos.load.Statistic;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -31,9 +30,7 @@ final class LockStatistics {
     }
 
     long[] passedSorted() {
-        long[] sorted = passedNanos.stream().mapToLong(Long::longValue).toArray();
-        Arrays.sort(sorted);
-        return sorted;
+        return passedNanos.stream().mapToLong(Long::longValue).sorted().toArray();
     }
 
     List<Statistic> figures(LockLogCheck lockLogCheck, LockClientReports lockClientReports, boolean isFenced) {

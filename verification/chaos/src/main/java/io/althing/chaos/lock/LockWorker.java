@@ -1,13 +1,14 @@
 package io.althing.chaos.lock;
 
-import io.althing.client.Althing;
 import io.althing.client.coordination.DistributedLock;
 import io.althing.client.coordination.DistributedReadWriteLock;
 import io.althing.client.coordination.Grant;
 import io.althing.client.coordination.Leadership;
+import io.althing.client.coordination.Locks;
 import io.althing.client.error.AlthingException;
 import io.althing.client.error.NotHeldException;
 import io.althing.client.error.SessionLostException;
+import io.althing.client.error.StaleTokenException;
 import io.althing.client.kv.Bytes;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -22,7 +23,7 @@ import java.util.function.Consumer;
 /// later holder.
 record LockWorker(
         ContendedResource what,
-        Althing althing,
+        Locks locks,
         List<ProtectedResource> resources,
         SplittableRandom random,
         WorkerPause breaks,
@@ -85,23 +86,19 @@ record LockWorker(
 
     private Optional<Grant> claim(boolean isAlone) {
         return switch (what) {
-            case FAIR -> acquireWaiting(althing.locks().lock(what.label()));
-            case UNFAIR -> acquireWaiting(althing.locks().lock(what.label()).unfair());
+            case FAIR -> acquireWaiting(locks.lock(what.label()));
+            case UNFAIR -> acquireWaiting(locks.lock(what.label()).unfair());
             case LIMITED ->
-                acquireWaiting(althing.locks()
-                        .lock(what.label())
-                        .holdAtMost(Duration.ofSeconds(ContendedResource.HOLD_SECONDS)));
+                acquireWaiting(locks.lock(what.label()).holdAtMost(Duration.ofSeconds(ContendedResource.HOLD_SECONDS)));
             case READ_WRITE -> {
-                DistributedReadWriteLock book = althing.locks().readWriteLock(what.label());
+                DistributedReadWriteLock book = locks.readWriteLock(what.label());
                 yield acquireWaiting(isAlone ? book.write() : book.read());
             }
             case SEMAPHORE ->
-                acquireWaiting(althing.locks()
-                        .semaphore(what.label(), ContendedResource.PERMITS)
-                        .permits(random.nextInt(1, 3)));
+                acquireWaiting(
+                        locks.semaphore(what.label(), ContendedResource.PERMITS).permits(random.nextInt(1, 3)));
             case ELECTION ->
-                Optional.of(althing.locks()
-                        .election(what.label())
+                Optional.of(locks.election(what.label())
                         .campaign(Bytes.of("me"))
                         .map(Leadership::grant)
                         .await());
@@ -129,7 +126,7 @@ record LockWorker(
                     LockSupport.parkNanos(READY_NANOS);
                 }
                 resource.write(grant, number + 1, isSafe);
-            } catch (ProtectedResource.StaleToken _) {
+            } catch (StaleTokenException _) {
                 says.accept(new LockClientReport.Refused(lockHold));
             }
         }

@@ -3,6 +3,7 @@ package io.althing.chaos.lock;
 import io.althing.simulation.check.Checks;
 import io.althing.store.watch.KeyEvent;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,14 +21,13 @@ final class LostUpdateCheck {
     /// @throws AssertionError if an update was lost
     void check(
             List<RegisterServer.Write> writes, SortedMap<Long, List<KeyEvent>> history, LockStatistics lockStatistics) {
-        String lost = "";
+        List<String> lost = new ArrayList<>();
         for (RegisterServer.Write each : writes) {
             lockStatistics.stale += each.isStale() ? 1 : 0;
             lockStatistics.staleThoughBelieved += each.isStale() && each.isBelievedSafe() ? 1 : 0;
             lockStatistics.registerWrites += each.isTaken() ? 1 : 0;
             if (each.isTaken() && each.number() != each.before() + 1) {
-                lockStatistics.staleTaken++;
-                lost = lost.isEmpty() ? "a write overwrites those of others at the register: " + each : lost;
+                lost.add("a write overwrites those of others at the register: " + each);
             }
         }
         for (Map.Entry<Long, List<KeyEvent>> each : history.entrySet()) {
@@ -38,17 +38,14 @@ final class LostUpdateCheck {
                 long number = ByteBuffer.wrap(keyEvent.pair().value().array()).getLong();
                 keys.put(key, number);
                 if (number != before + 1) {
-                    lockStatistics.staleTaken++;
-                    lost = lost.isEmpty()
-                            ? "a write overwrites those of others: " + key + " goes from " + before + " to " + number
-                                    + " at revision " + each.getKey()
-                            : lost;
+                    lost.add("a write overwrites those of others: " + key + " goes from " + before + " to " + number
+                            + " at revision " + each.getKey());
                 }
             }
         }
-        String first = lost;
+        lockStatistics.staleTaken += lost.size();
         Checks.require(
-                first.isEmpty(),
-                () -> lockStatistics.staleTaken + " updates of resources under locks were lost; " + first);
+                lost.isEmpty(),
+                () -> lockStatistics.staleTaken + " updates of resources under locks were lost; " + lost.getFirst());
     }
 }

@@ -2,7 +2,6 @@ package io.althing.chaos.lock;
 
 import io.althing.client.Althing;
 import io.althing.client.coordination.Grant;
-import io.althing.client.error.StaleTokenException;
 import io.althing.client.guard.Fence;
 import io.althing.client.guard.KvGuard;
 import io.althing.client.kv.Bytes;
@@ -27,28 +26,20 @@ final class ProtectedKey implements ProtectedResource {
     }
 
     @Override
-    public long read(Grant grant) throws StaleToken {
-        try {
-            Optional<KeyValue> found = isFenced
-                    ? guard.read(Fence.of(grant), key(grant)).await()
-                    : althing.kv().get(key(grant)).await();
-            return found.map(pair -> pair.value().asLong()).orElse(0L);
-        } catch (StaleTokenException _) {
-            throw new StaleToken();
-        }
+    public long read(Grant grant) {
+        Optional<KeyValue> found = isFenced
+                ? guard.read(Fence.of(grant), key(grant)).await()
+                : althing.kv().get(key(grant)).await();
+        return found.map(pair -> pair.value().asLong()).orElse(0L);
     }
 
     @Override
-    public void write(Grant grant, long number, boolean isSafe) throws StaleToken {
+    public void write(Grant grant, long number, boolean isSafe) {
         Put put = Put.of(Bytes.of(key(grant)), Bytes.of(number));
-        try {
-            if (isFenced) {
-                guard.commit(Fence.of(grant), put).await();
-            } else {
-                althing.kv().put(put).await();
-            }
-        } catch (StaleTokenException _) {
-            throw new StaleToken();
+        if (isFenced) {
+            guard.commit(Fence.of(grant), put).await();
+        } else {
+            althing.kv().put(put).await();
         }
     }
 }

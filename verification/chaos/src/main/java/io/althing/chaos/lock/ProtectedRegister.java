@@ -1,6 +1,7 @@
 package io.althing.chaos.lock;
 
 import io.althing.client.coordination.Grant;
+import io.althing.client.error.StaleTokenException;
 import io.althing.client.guard.Fence;
 import io.althing.client.guard.HttpGuard;
 import java.io.IOException;
@@ -30,11 +31,11 @@ public final class ProtectedRegister implements ProtectedResource {
         return HttpGuard.with(HttpRequest.newBuilder(register.resolve("/" + fence.name())), fence);
     }
 
-    private String ask(HttpRequest request) throws StaleToken {
+    private String ask(HttpRequest request) {
         try {
             HttpResponse<String> answer = http.send(request, HttpResponse.BodyHandlers.ofString());
             if (answer.statusCode() == STALE) {
-                throw new StaleToken();
+                throw new StaleTokenException(answer.body(), null);
             }
             return answer.body();
         } catch (IOException e) {
@@ -46,12 +47,12 @@ public final class ProtectedRegister implements ProtectedResource {
     }
 
     @Override
-    public long read(Grant grant) throws StaleToken {
+    public long read(Grant grant) {
         return Long.parseLong(ask(request(grant).GET().build()));
     }
 
     @Override
-    public void write(Grant grant, long number, boolean isSafe) throws StaleToken {
+    public void write(Grant grant, long number, boolean isSafe) {
         ask(request(grant)
                 .header(BELIEF, Boolean.toString(isSafe))
                 .POST(HttpRequest.BodyPublishers.ofString(Long.toString(number)))

@@ -99,11 +99,7 @@ final class RegisterServer implements AutoCloseable {
     private synchronized long read(Fence fence) {
         greatest.merge(fence.name(), fence.token(), Math::max);
         if (isFenced) {
-            try {
-                guard.enter(fence);
-            } catch (StaleTokenException e) {
-                throw e;
-            }
+            guard.enter(fence);
         }
         return numbers.getOrDefault(fence.name(), 0L);
     }

@@ -6,10 +6,11 @@ import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.ResponseHeader;
 import io.grpc.StatusRuntimeException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
@@ -26,7 +27,6 @@ final class RevisionClock implements AutoCloseable {
 
     private final List<Observation> seen = new ArrayList<>();
     private final List<Disruption> disruptions = new ArrayList<>();
-    private final List<Thread> askers = new ArrayList<>();
 
     /// The times at which new terms were first observed.
     private final List<Long> leaders = new ArrayList<>();
@@ -42,16 +42,16 @@ final class RevisionClock implements AutoCloseable {
 
     void start(List<MemberProcess> memberProcesses) {
         for (MemberProcess memberProcess : memberProcesses) {
-            askers.add(Thread.ofPlatform()
+            Thread.ofPlatform()
                     .daemon()
                     .name("queries-" + memberProcess.name())
-                    .start(() -> queryContinuously(memberProcess)));
+                    .start(() -> queryContinuously(memberProcess));
         }
     }
 
     private void queryContinuously(MemberProcess memberProcess) {
         RangeRequest request = RangeRequest.newBuilder()
-                .setKey(ByteString.copyFrom("moment", StandardCharsets.UTF_8))
+                .setKey(ByteString.copyFromUtf8("moment"))
                 .setCountOnly(true)
                 .build();
         long answeredNanos = System.nanoTime();
@@ -92,13 +92,13 @@ final class RevisionClock implements AutoCloseable {
     synchronized ObservedTimes observedTimes() {
         List<Observation> sorted = new ArrayList<>(seen);
         sorted.sort(Comparator.comparingLong(Observation::atNanos));
-        long[] nanos = new long[sorted.size()];
-        long[] revisions = new long[sorted.size()];
-        for (int i = 0; i < nanos.length; i++) {
-            nanos[i] = sorted.get(i).atNanos;
-            revisions[i] = Math.max(i == 0 ? 0 : revisions[i - 1], sorted.get(i).revision);
+        NavigableMap<Long, Long> firstNanos = new TreeMap<>();
+        for (Observation each : sorted) {
+            if (firstNanos.ceilingKey(each.revision) == null) {
+                firstNanos.put(each.revision, each.atNanos);
+            }
         }
-        return new ObservedTimes(nanos, revisions, List.copyOf(disruptions), List.copyOf(leaders));
+        return new ObservedTimes(firstNanos, List.copyOf(disruptions), List.copyOf(leaders));
     }
 
     /// Discards all observations so far, because the checks of later histories do not need them.
@@ -114,23 +114,9 @@ final class RevisionClock implements AutoCloseable {
     }
 
     /// A snapshot of the observations, which maps revisions to times.
-    static final class ObservedTimes {
-        private final long[] nanos;
-        private final long[] revisions;
-        private final List<Disruption> disruptions;
-        private final List<Long> leaders;
-
-        /// Creates a snapshot.
-        ///
-        /// @param nanos the times of the observations, in ascending order
-        /// @param revisions for each of those times, the greatest revision observed until then
-        ObservedTimes(long[] nanos, long[] revisions, List<Disruption> disruptions, List<Long> leaders) {
-            this.nanos = nanos;
-            this.revisions = revisions;
-            this.disruptions = disruptions;
-            this.leaders = leaders;
-        }
-
+    ///
+    /// @param firstNanos the time of each observation that exceeded all earlier ones, by its revision
+    record ObservedTimes(NavigableMap<Long, Long> firstNanos, List<Disruption> disruptions, List<Long> leaders) {
         /// Returns whether a new leader was observed between two revisions.
         boolean hasNewLeader(long from, long until) {
             long fromNanos = atLatestNanos(from);
@@ -141,17 +127,8 @@ final class RevisionClock implements AutoCloseable {
         /// Returns the earliest time at which the revision is known to have existed, or
         /// [Long#MAX_VALUE] if it was never observed.
         long atLatestNanos(long revision) {
-            int low = 0;
-            int high = revisions.length;
-            while (low < high) {
-                int middle = (low + high) >>> 1;
-                if (revisions[middle] >= revision) {
-                    high = middle;
-                } else {
-                    low = middle + 1;
-                }
-            }
-            return low == revisions.length ? Long.MAX_VALUE : nanos[low];
+            var first = firstNanos.ceilingEntry(revision);
+            return first == null ? Long.MAX_VALUE : first.getValue();
         }
 
         /// Returns when a timer of `lastsNanos` that starts at `fromNanos` expires, assuming that

@@ -1,6 +1,7 @@
 package io.althing.chaos.message;
 
 import io.althing.chaos.load.ClientHistory;
+import io.althing.simulation.check.Checks;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,15 +53,15 @@ record MessageHistory(
         Map<Long, ProcessedMessage> processed = processed(group);
         for (PublishedMessage message : sent.values()) {
             ProcessedMessage receipt = processed.get(message.number());
-            require(
+            Checks.require(
                     receipt != null || !message.isAcknowledged(),
-                    "the group " + group + " has not received an acknowledged message: " + message);
-            require(
+                    () -> "the group " + group + " has not received an acknowledged message: " + message);
+            Checks.require(
                     receipt == null || receipt.atMillis() >= message.notBeforeMillis(),
-                    "a delayed message came too early: " + message + ", " + receipt);
-            require(
+                    () -> "a delayed message came too early: " + message + ", " + receipt);
+            Checks.require(
                     !message.hasKey() || keys.contains(message.key()) == (receipt != null),
-                    "a commit was done in part: " + message + ", " + receipt);
+                    () -> "a commit was done in part: " + message + ", " + receipt);
         }
     }
 
@@ -69,10 +70,10 @@ record MessageHistory(
     private void checkStoredOnce() {
         Map<Long, Position> positions = new HashMap<>();
         for (ProcessedMessage receipt : receipts) {
-            require(sent.containsKey(receipt.number()), "received, but not sent: " + receipt);
+            Checks.require(sent.containsKey(receipt.number()), () -> "received, but not sent: " + receipt);
             Position position = new Position(receipt.queue(), receipt.offset());
             Position before = positions.putIfAbsent(receipt.number(), position);
-            require(before == null || before.equals(position), "stored twice: " + receipt + ", " + before);
+            Checks.require(before == null || before.equals(position), () -> "stored twice: " + receipt + ", " + before);
         }
     }
 
@@ -91,15 +92,9 @@ record MessageHistory(
                 continue;
             }
             ProcessedMessage before = last.put(message.orderKey(), receipt);
-            require(
+            Checks.require(
                     before == null || before.offset() < receipt.offset(),
-                    "not in the order of its key: " + receipt + " after " + before);
-        }
-    }
-
-    private static void require(boolean isTrue, String what) {
-        if (!isTrue) {
-            throw new AssertionError(what);
+                    () -> "not in the order of its key: " + receipt + " after " + before);
         }
     }
 

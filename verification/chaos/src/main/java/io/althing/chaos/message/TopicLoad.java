@@ -41,10 +41,8 @@ public final class TopicLoad implements ClientLoad {
 
     public TopicLoad(ChaosCluster chaosCluster, AvailabilityProbe availabilityProbe, long seed) {
         this.availabilityProbe = availabilityProbe;
-        List<String> endpoints = chaosCluster.members().stream()
-                .map(memberProcess -> memberProcess.client.endpoint())
-                .toList();
-        this.althing = Althing.connect(endpoints, AlthingOptions.defaults().lazily());
+        this.althing = Althing.connect(
+                chaosCluster.endpoints(), AlthingOptions.defaults().lazily());
         this.producers = new MessageProducers(althing, althing.topic(TOPIC), new SplittableRandom(seed));
         this.consumers = new MessageConsumers(althing.topic(TOPIC));
     }
@@ -86,10 +84,9 @@ public final class TopicLoad implements ClientLoad {
         // A timeout is not an error here, because the check of the history names the missing messages.
         Polling.isTrueWithin(LIMIT, () -> history(Set.of()).isComplete() && isNothingLeft());
         MessageHistory messageHistory = history(keys());
-        AssertionError early = unexpired == null ? null : unexpired.check();
-        unexpired = null;
-        if (early != null) {
-            throw early;
+        if (unexpired != null) {
+            unexpired.check();
+            unexpired = null;
         }
         for (PublishedMessage message : messageHistory.sent().values()) {
             (message.isAcknowledged() ? acknowledged : unknown).incrementAndGet();
@@ -126,11 +123,6 @@ public final class TopicLoad implements ClientLoad {
                 althing.kv().pages(Get.prefix(PublishedMessage.KEYS).keysOnly(), KEYS_OF_PAGE)) {
             return found.map(each -> each.key().toString()).collect(Collectors.toSet());
         }
-    }
-
-    @Override
-    public @Nullable Throwable failure() {
-        return availabilityProbe.failure();
     }
 
     @Override

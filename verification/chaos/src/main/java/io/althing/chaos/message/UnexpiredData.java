@@ -5,9 +5,9 @@ import io.althing.client.messaging.NewMessage;
 import io.althing.client.messaging.TopicSettings;
 import io.althing.client.transaction.TransactionOptions;
 import io.althing.client.transaction.TransactionSummary;
+import io.althing.simulation.check.Checks;
 import java.time.Duration;
 import java.time.Instant;
-import org.jspecify.annotations.Nullable;
 
 /// Data that expires during a run only if the cluster's time jumps ahead: a message that no group
 /// consumes, a message with a delay of an hour, and an open transaction with a timeout of an hour.
@@ -26,21 +26,16 @@ record UnexpiredData(Althing althing, String topic, String transaction) {
                 althing, topic, althing.transactions().with(options).tcc().id());
     }
 
-    /// Checks that nothing has expired, and deletes the topic. Returns an error that describes what
-    /// expired too early, or null.
-    @Nullable
-    AssertionError check() {
+    /// Checks that nothing has expired, and deletes the topic.
+    ///
+    /// @throws AssertionError if something expired too early
+    void check() {
         var queue = althing.messagingAdmin().topic(topic).await().queues().getFirst();
         var state = althing.transactions().describe(transaction).await().state();
         althing.messagingAdmin().deleteTopic(topic).await();
-        if (queue.firstOffset() != 0) {
-            return new AssertionError("a message was deleted before its retention had passed");
-        }
-        if (queue.nextOffset() != 1) {
-            return new AssertionError("a message with a delay of an hour came too early");
-        }
-        return state == TransactionSummary.State.ACTIVE
-                ? null
-                : new AssertionError("a transaction with a time-out of an hour is " + state);
+        Checks.require(queue.firstOffset() == 0, () -> "a message was deleted before its retention had passed");
+        Checks.require(queue.nextOffset() == 1, () -> "a message with a delay of an hour came too early");
+        Checks.require(
+                state == TransactionSummary.State.ACTIVE, () -> "a transaction with a time-out of an hour is " + state);
     }
 }

@@ -4,6 +4,7 @@ import io.althing.chaos.fault.FaultKind;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /// Summarizes how long the faults of one kind prevented successful writes. `slowMillis` is the 99th
 /// percentile, and `termsMax` is the most new terms during one fault.
@@ -11,16 +12,12 @@ public record AvailabilityGaps(long count, long medianMillis, long slowMillis, l
     /// Returns the summary for each kind of fault. Faults that overlapped with another fault are
     /// left out.
     public static Map<FaultKind, AvailabilityGaps> byKind(List<RunTimeline.FaultRecord> faultRecords) {
-        Map<FaultKind, AvailabilityGaps> gaps = new TreeMap<>();
-        for (FaultKind kind : FaultKind.values()) {
-            List<RunTimeline.FaultRecord> its = faultRecords.stream()
-                    .filter(each -> each.kind() == kind && !each.isOverlapped())
-                    .toList();
-            if (!its.isEmpty()) {
-                gaps.put(kind, of(its));
-            }
-        }
-        return gaps;
+        return faultRecords.stream()
+                .filter(each -> !each.isOverlapped())
+                .collect(Collectors.groupingBy(
+                        RunTimeline.FaultRecord::kind,
+                        TreeMap::new,
+                        Collectors.collectingAndThen(Collectors.toList(), AvailabilityGaps::of)));
     }
 
     private static AvailabilityGaps of(List<RunTimeline.FaultRecord> its) {

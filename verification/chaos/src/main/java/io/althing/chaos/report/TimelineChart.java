@@ -42,20 +42,10 @@ final class TimelineChart {
                 "<svg xmlns='http://www.w3.org/2000/svg' width='%d' height='%d' role='img'"
                         + " aria-label='timeline of the run'>",
                 width, height);
-        chaosResult
-                .timeline()
-                .pauses()
-                .forEach(pausePeriod -> band(
-                        "rest",
-                        pausePeriod.fromSeconds(),
-                        pausePeriod.toSeconds(),
-                        0,
-                        LEADERS_TOP,
-                        "clients pause, responses are checked"));
-        chaosResult
-                .timeline()
-                .faults()
-                .forEach(each -> band("fault", each.beganSeconds(), each.endedSeconds(), 0, LEADERS_TOP, title(each)));
+        for (RunTimeline.PausePeriod each : chaosResult.timeline().pauses()) {
+            band("rest", each.fromSeconds(), each.toSeconds(), 0, LEADERS_TOP, "clients pause, responses are checked");
+        }
+        faultBands("fault", 0, LEADERS_TOP);
         double most = chaosResult.callsPerSecond().stream()
                 .mapToDouble(CallTimeline.Second::answered)
                 .max()
@@ -106,8 +96,11 @@ final class TimelineChart {
                 kind, x(from), top, Math.max(1, (to - from) * scale), bottom - top, ChaosReport.escape(title));
     }
 
-    private static String title(RunTimeline.FaultRecord faultRecord) {
-        return faultRecord.words() + ": gap " + TimeLabels.millis(faultRecord.gapMillis());
+    private void faultBands(String kind, int top, int bottom) {
+        for (RunTimeline.FaultRecord each : chaosResult.timeline().faults()) {
+            String title = each.words() + ": gap " + TimeLabels.millis(each.gapMillis());
+            band(kind, each.beganSeconds(), each.endedSeconds(), top, bottom, title);
+        }
     }
 
     private void leaders() {
@@ -128,11 +121,7 @@ final class TimelineChart {
     private void faults() {
         int top = LEADERS_TOP + chaosResult.members() * LANE;
         say("<text x='2' y='%d'>faults</text>", top + 11);
-        chaosResult
-                .timeline()
-                .faults()
-                .forEach(each ->
-                        band("harm", each.beganSeconds(), each.endedSeconds(), top, top + LANE - 3, title(each)));
+        faultBands("harm", top, top + LANE - 3);
     }
 
     private void minutes() {

@@ -16,7 +16,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -282,25 +281,19 @@ public final class Soak implements AutoCloseable {
     private List<String> printTrends() {
         List<String> trends = new ArrayList<>();
         for (Measure measure : Measure.values()) {
-            samples.of(measure)
-                    .forEach((source, series) -> Trend.of(
-                                    measure, series.stream().map(Sample::value).toList())
-                            .ifPresent(trend -> {
-                                String levels = trend.levels().stream()
-                                        .map(SoakChart::number)
-                                        .collect(Collectors.joining(", "));
-                                String tolerance = SoakChart.number(trend.tolerance());
-                                out.accept(String.format(
-                                        Locale.ROOT,
-                                        "%-28s %-8s levels %-28s tolerance %s",
-                                        measure.heading(),
-                                        source,
-                                        levels,
-                                        tolerance));
-                                if (trend.exceedsTolerance()) {
-                                    trends.add(measure.heading() + " of " + source + " has a trend: " + levels);
-                                }
-                            }));
+            samples.of(measure).forEach((source, series) -> {
+                List<Double> values = series.stream().map(Sample::value).toList();
+                Trend.of(measure, values).ifPresent(trend -> {
+                    String levels =
+                            trend.levels().stream().map(SoakChart::number).collect(Collectors.joining(", "));
+                    String tolerance = SoakChart.number(trend.tolerance());
+                    out.accept("%-28s %-8s levels %-28s tolerance %s"
+                            .formatted(measure.heading(), source, levels, tolerance));
+                    if (trend.exceedsTolerance()) {
+                        trends.add(measure.heading() + " of " + source + " has a trend: " + levels);
+                    }
+                });
+            });
         }
         return trends;
     }

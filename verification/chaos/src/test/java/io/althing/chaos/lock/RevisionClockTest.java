@@ -3,6 +3,8 @@ package io.althing.chaos.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class RevisionClockTest {
@@ -20,8 +22,8 @@ class RevisionClockTest {
 
     @Test
     void aNewLeaderIsObservedBetweenTwoRevisions() {
-        RevisionClock.ObservedTimes observedTimes =
-                new RevisionClock.ObservedTimes(new long[] {10, 20, 30}, new long[] {1, 2, 3}, List.of(), List.of(25L));
+        RevisionClock.ObservedTimes observedTimes = new RevisionClock.ObservedTimes(
+                new TreeMap<>(Map.of(1L, 10L, 2L, 20L, 3L, 30L)), List.of(), List.of(25L));
         assertThat(observedTimes.hasNewLeader(1, 2)).isFalse();
         assertThat(observedTimes.hasNewLeader(2, 3)).isTrue();
     }
@@ -29,8 +31,7 @@ class RevisionClockTest {
     @Test
     void disruptionsRestartADeadline() {
         RevisionClock.ObservedTimes observedTimes = new RevisionClock.ObservedTimes(
-                new long[0],
-                new long[0],
+                new TreeMap<>(),
                 List.of(
                         new RevisionClock.Disruption(0, 90),
                         new RevisionClock.Disruption(205, 220),
