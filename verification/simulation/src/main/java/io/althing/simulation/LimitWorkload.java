@@ -23,7 +23,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -86,12 +85,7 @@ final class LimitWorkload implements Workload {
 
     /// Runs a task on a random member after a random pause. Does nothing if the run is ending.
     private void later(int client, RandomGenerator random, Consumer<SimMember> task) {
-        context.recorder().after(client, random.nextLong(PAUSE_NANOS_MAX), () -> {
-            if (!context.recorder().isClosed()) {
-                Optional<SimMember> member = context.recorder().anyMember(random);
-                member.ifPresentOrElse(task, () -> later(client, random, task));
-            }
-        });
+        context.recorder().afterPause(client, random, () -> random.nextLong(PAUSE_NANOS_MAX), task);
     }
 
     /// Runs the preparation steps from `step` on, and then starts the clients. A step is retried

@@ -30,6 +30,7 @@ import io.althing.simulation.run.TraceListener;
 import io.althing.simulation.script.LinkConditions;
 import io.althing.simulation.script.Randomness;
 import io.althing.simulation.script.ScriptText;
+import io.althing.simulation.script.SimConditions;
 import io.althing.simulation.script.SimulationScript;
 import io.althing.simulation.workload.KeyValueWorkload;
 import io.althing.simulation.workload.LeaseLockWorkload;
@@ -66,6 +67,7 @@ public final class Simulation {
     private static final long LEASES_END_NANOS = 120 * SECOND;
 
     private final SimulationScript simulationScript;
+    private final SimConditions conditions;
     private final Randomness randomness;
     private final SimScheduler scheduler;
     private final SimCluster cluster;
@@ -95,26 +97,22 @@ public final class Simulation {
 
     private Simulation(SimulationScript simulationScript, TraceListener traceListener, List<FeatureSimulation> others) {
         this.simulationScript = simulationScript;
+        this.conditions = simulationScript.simConditions();
         this.randomness = new Randomness(simulationScript.seed());
         this.scheduler = new SimScheduler(randomness, traceListener);
-        this.deadlines =
-                new DeadlineCheck(scheduler, simulationScript.simConditions().clockDrift());
-        this.durations =
-                new DurationCheck(scheduler, simulationScript.simConditions().clockDrift());
-        this.cluster = new SimCluster(
-                scheduler, simulationScript.simConditions(), List.of(members, raftSafety, quorums, deadlines));
+        this.deadlines = new DeadlineCheck(scheduler, conditions.clockDrift());
+        this.durations = new DurationCheck(scheduler, conditions.clockDrift());
+        this.cluster = new SimCluster(scheduler, conditions, List.of(members, raftSafety, quorums, deadlines));
         this.replicas = new ReplicaCheck(scheduler);
-        this.time = new TimeCheck(scheduler, simulationScript.simConditions().clockDrift());
+        this.time = new TimeCheck(scheduler, conditions.clockDrift());
         this.keyHistory = HistoryRecorder.ofClientKeys(scheduler);
         for (int module : Features.stateMachines().numbers()) {
             moduleHistories.put(module, HistoryRecorder.ofModule(scheduler, module));
         }
-        this.recorder = new RequestRecorder(
-                scheduler, cluster, simulationScript.simConditions().replyLoss());
-        this.leaseLockClients = new LeaseLockWorkload(scheduler, recorder, simulationScript.simConditions());
-        this.watchWorkload = new WatchWorkload(scheduler, recorder, simulationScript.simConditions());
-        var context =
-                new WorkloadContext(scheduler, cluster, recorder, simulationScript.simConditions(), moduleHistories);
+        this.recorder = new RequestRecorder(scheduler, cluster, conditions.replyLoss());
+        this.leaseLockClients = new LeaseLockWorkload(scheduler, recorder, conditions);
+        this.watchWorkload = new WatchWorkload(scheduler, recorder, conditions);
+        var context = new WorkloadContext(scheduler, cluster, recorder, conditions, moduleHistories);
         FeatureSimulation.installed().forEach(feature -> workloads.add(feature.workload(context)));
         workloads.add(new LimitWorkload(context, keyHistory));
         workloads.add(new FullDisksWorkload(context));
@@ -158,8 +156,7 @@ public final class Simulation {
     }
 
     private SimulationResult run() {
-        Probe.begin(
-                randomness.of("chances", 0), simulationScript.simConditions().chanceShare());
+        Probe.begin(randomness.of("chances", 0), conditions.chanceShare());
         String failure = null;
         try {
             runPhases();
@@ -173,17 +170,14 @@ public final class Simulation {
     }
 
     private void runPhases() {
-        scheduler.trace(
-                TraceListener.TraceKind.FAULT,
-                "conditions",
-                simulationScript.simConditions().toString());
+        scheduler.trace(TraceListener.TraceKind.FAULT, "conditions", conditions.toString());
         cluster.members().forEach(cluster::start);
-        new KeyValueWorkload(scheduler, recorder, simulationScript.simConditions()).start();
+        new KeyValueWorkload(scheduler, recorder, conditions).start();
         leaseLockClients.start();
         watchWorkload.start();
         workloads.forEach(Workload::start);
         faultInjector.start();
-        scheduler.run(simulationScript.simConditions().safetyNanos(), this::afterEvent, () -> false);
+        scheduler.run(conditions.safetyNanos(), this::afterEvent, () -> false);
         // Check the invariants now too, because leases still exist here, unlike in the final state.
         checkStores();
         Probe.disableChances();
@@ -223,8 +217,7 @@ public final class Simulation {
         LinearizabilityCheck blind = new LinearizabilityCheck(recorder.calls());
         SerializabilityCheck graph = new SerializabilityCheck(recorder.calls());
         WatchCheck watches = new WatchCheck(keyHistory.history());
-        LeaseCheck leases =
-                new LeaseCheck(keyHistory, simulationScript.simConditions().clockDrift());
+        LeaseCheck leases = new LeaseCheck(keyHistory, conditions.clockDrift());
         revisions.check();
         blind.check();
         graph.check();
@@ -270,8 +263,8 @@ public final class Simulation {
     }
 
     private void pauseClient(int number, long nanos) {
-        int lockersCount = simulationScript.simConditions().lockers();
-        int clients = simulationScript.simConditions().clients();
+        int lockersCount = conditions.lockers();
+        int clients = conditions.clients();
         recorder.pause(
                 lockersCount == 0 ? (number - 1) % clients + 1 : clients + (number - 1) % lockersCount + 1, nanos);
     }

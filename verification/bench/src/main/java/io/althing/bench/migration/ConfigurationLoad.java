@@ -52,8 +52,8 @@ final class ConfigurationLoad implements AutoCloseable {
     /// @param rateMax the writes a second that the load offers
     ConfigurationLoad(ConfigurationSystem old, int items, int rateMax) {
         this.old = old;
-        this.source = old.source();
-        this.target = old.target();
+        this.source = old.client(false);
+        this.target = old.client(true);
         this.probe = items;
         this.rateMax = rateMax;
         this.rate = rateMax;

@@ -79,8 +79,8 @@ final class ConfigurationProof {
             awaitFollower(althing);
             // Its own comparison in the background would only slow the checks down.
             Objects.requireNonNull(follower).kill();
-            load.check(old.source(), "in the source");
-            load.check(old.target(), "in the cluster");
+            load.check(old.client(false), "in the source");
+            load.check(old.client(true), "in the cluster");
             violations.addAll(load.violations());
             log.accept("acknowledged writes: " + load.writes());
             log.accept("lost or revived writes, and other violations: " + violations.size());

@@ -81,6 +81,7 @@ abstract class ConfigurationSystem implements AutoCloseable {
 
     final Path folder;
     private final String label;
+    private final String databaseName;
     private final int databasePort;
     private final ChildProgram databaseProgram;
     private final List<Process> servers = new ArrayList<>();
@@ -91,8 +92,9 @@ abstract class ConfigurationSystem implements AutoCloseable {
     private Process database;
 
     /// Starts the database. It writes its log at each commit, so that a kill loses nothing.
-    ConfigurationSystem(String label, Path folder, TestCluster cluster) throws IOException {
+    ConfigurationSystem(String label, String databaseName, Path folder, TestCluster cluster) throws IOException {
         this.label = label;
+        this.databaseName = databaseName;
         this.folder = folder;
         this.memberUrls = IntStream.range(0, cluster.size())
                 .mapToObj(each -> "http://127.0.0.1:" + cluster.protocolPort(each, label))
@@ -124,12 +126,7 @@ abstract class ConfigurationSystem implements AutoCloseable {
     /// Returns the value of `--from`.
     abstract String address();
 
-    abstract StoreClient source();
-
-    abstract StoreClient target();
-
-    /// Returns the name of the database in MariaDB.
-    abstract String databaseName();
+    abstract StoreClient client(boolean inCluster);
 
     /// Creates gray releases and the system's other special cases in the source.
     abstract void createExamples() throws IOException;
@@ -178,7 +175,7 @@ abstract class ConfigurationSystem implements AutoCloseable {
 
     /// Returns whether the follower has closed the source. Call this only after the switch.
     final boolean isClosed() throws IOException {
-        return sql("SELECT closed, 0 FROM " + databaseName() + ".althing_migration")
+        return sql("SELECT closed, 0 FROM " + databaseName + ".althing_migration")
                 .containsKey("1");
     }
 

@@ -1,5 +1,6 @@
 package io.althing.bench.migration;
 
+import com.google.common.collect.Maps;
 import io.althing.bench.client.LeanHttpClient;
 import io.althing.bench.load.HttpTraffic;
 import io.althing.bench.system.PeerSystems;
@@ -121,11 +122,7 @@ final class KubernetesCrossing {
     }
 
     private boolean succeeds(String path) {
-        try {
-            return !call("GET", path, "").isEmpty();
-        } catch (IOException _) {
-            return false;
-        }
+        return ConfigurationSystem.succeeds(() -> !call("GET", path, "").isEmpty());
     }
 
     /// Writes during the operator's step and after it, and then checks what the clients see.
@@ -215,9 +212,7 @@ final class KubernetesCrossing {
     }
 
     private boolean isAcknowledged(Map<String, ConfigMapInformer.Entry> objects) {
-        Map<String, String> values = new TreeMap<>();
-        objects.forEach((name, entry) -> values.put(name, entry.value()));
-        return values.equals(acknowledged);
+        return Maps.transformValues(objects, ConfigMapInformer.Entry::value).equals(acknowledged);
     }
 
     private void check(ConfigMapInformer informer) throws IOException {

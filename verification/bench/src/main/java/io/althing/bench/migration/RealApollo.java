@@ -54,7 +54,7 @@ final class RealApollo extends ConfigurationSystem {
     private long notification = -1;
 
     RealApollo(Path folder, TestCluster cluster) throws IOException {
-        super("apollo", folder, cluster);
+        super("apollo", "ApolloConfigDB", folder, cluster);
     }
 
     @Override
@@ -97,11 +97,6 @@ final class RealApollo extends ConfigurationSystem {
     @Override
     String address() {
         return databaseAddress("mysql://bench@", "ApolloConfigDB");
-    }
-
-    @Override
-    String databaseName() {
-        return "ApolloConfigDB";
     }
 
     /// Sends JSON that is written with single quotes.
@@ -189,7 +184,8 @@ final class RealApollo extends ConfigurationSystem {
                         .values()));
     }
 
-    private StoreClient client(boolean inCluster) {
+    @Override
+    StoreClient client(boolean inCluster) {
         return new Client() {
             @Override
             public long write(int item, @Nullable String value) throws IOException {
@@ -212,16 +208,6 @@ final class RealApollo extends ConfigurationSystem {
                 return values;
             }
         };
-    }
-
-    @Override
-    StoreClient source() {
-        return client(false);
-    }
-
-    @Override
-    StoreClient target() {
-        return client(true);
     }
 
     @Override

@@ -47,7 +47,7 @@ final class RealNacos extends ConfigurationSystem {
     private boolean hasFewFiles;
 
     RealNacos(Path folder, TestCluster cluster, Althing althing) throws IOException {
-        super("nacos", folder, cluster);
+        super("nacos", "nacos", folder, cluster);
         this.althing = althing;
     }
 
@@ -98,11 +98,6 @@ final class RealNacos extends ConfigurationSystem {
         return url + "," + databaseAddress("mysql://bench@", "nacos");
     }
 
-    @Override
-    String databaseName() {
-        return "nacos";
-    }
-
     private static String group(int item) {
         return "group" + padded(item / 100);
     }
@@ -124,21 +119,21 @@ final class RealNacos extends ConfigurationSystem {
     }
 
     @Override
-    StoreClient source() {
+    StoreClient client(boolean inCluster) {
         return new Client() {
             @Override
             public long write(int item, @Nullable String value) throws IOException {
-                return RealNacos.this.write(url, item, value);
+                return RealNacos.this.write(inCluster ? memberUrl() : url, item, value);
             }
 
             @Override
             public Map<String, String> folder(int first) throws IOException {
-                return stored(IntStream.range(first, first + 100));
+                return inCluster ? listed(first) : stored(IntStream.range(first, first + 100));
             }
 
             @Override
             public Map<String, String> read(int item) throws IOException {
-                return stored(IntStream.of(item));
+                return inCluster ? served(item) : stored(IntStream.of(item));
             }
         };
     }
@@ -156,39 +151,27 @@ final class RealNacos extends ConfigurationSystem {
         return Integer.parseInt(dataId.substring("item".length()));
     }
 
-    @Override
-    StoreClient target() {
-        return new Client() {
-            @Override
-            public long write(int item, @Nullable String value) throws IOException {
-                return RealNacos.this.write(memberUrl(), item, value);
+    /// Reads a group in the cluster. Of the files that no writer has used, it checks only that they
+    /// exist, because Nacos' API cannot read a million files in a reasonable time.
+    private Map<String, String> listed(int first) throws IOException {
+        Map<String, String> values = new HashMap<>();
+        for (var file : althing.configAdmin()
+                .list(List.of("default", group(first)), "")
+                .await()
+                .namespaces()) {
+            int item = number(file.name().name());
+            if (touched.contains(item)) {
+                values.putAll(served(item));
+            } else if (file.release() != 0) {
+                values.put(StoreClient.name(item), WriteLoad.FIRST_VALUE);
             }
+        }
+        return values;
+    }
 
-            // Reads the files that a writer has used. Of the others, it checks only that they
-            // exist, because Nacos' API cannot read a million files in a reasonable time.
-            @Override
-            public Map<String, String> folder(int first) throws IOException {
-                Map<String, String> values = new HashMap<>();
-                for (var file : althing.configAdmin()
-                        .list(List.of("default", group(first)), "")
-                        .await()
-                        .namespaces()) {
-                    int item = number(file.name().name());
-                    if (touched.contains(item)) {
-                        values.putAll(read(item));
-                    } else if (file.release() != 0) {
-                        values.put(StoreClient.name(item), WriteLoad.FIRST_VALUE);
-                    }
-                }
-                return values;
-            }
-
-            @Override
-            public Map<String, String> read(int item) throws IOException {
-                Response response = send("GET", memberUrl() + path(item), "");
-                return response.status() == 404 ? Map.of() : Map.of(StoreClient.name(item), response.orThrow());
-            }
-        };
+    private Map<String, String> served(int item) throws IOException {
+        Response response = send("GET", memberUrl() + path(item), "");
+        return response.status() == 404 ? Map.of() : Map.of(StoreClient.name(item), response.orThrow());
     }
 
     private void publish(String base, String dataId, String form, String... headers) throws IOException {

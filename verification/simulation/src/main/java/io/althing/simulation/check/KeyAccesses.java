@@ -6,7 +6,6 @@ import io.althing.store.command.CommandResult;
 import io.althing.store.command.KeyOperation;
 import io.althing.store.command.RangeQuery;
 import io.althing.store.data.Bytes;
-import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
 import java.util.List;
 import java.util.Map;
@@ -116,14 +115,10 @@ final class KeyAccesses {
             there.put(pair.key().toString(), pair.value().toString());
         }
         for (String key : keys) {
-            if (contains(query.range(), key)) {
+            if (query.range().contains(Bytes.utf8(key))) {
                 see(key, there.getOrDefault(key, NOTHING));
             }
         }
-    }
-
-    private static boolean contains(KeyRange range, String key) {
-        return range.contains(Bytes.utf8(key));
     }
 
     private void see(String key, String value) {

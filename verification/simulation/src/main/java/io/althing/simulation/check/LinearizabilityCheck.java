@@ -66,10 +66,10 @@ public final class LinearizabilityCheck {
             }
         }
         byKey.forEach((key, accesses) -> {
-            List<Access> useful = withoutUnseen(accesses);
-            useful.sort(Comparator.comparingLong(Access::callNanos));
-            checked += useful.size();
-            new Search(useful).run(key);
+            removeUnseen(accesses);
+            accesses.sort(Comparator.comparingLong(Access::callNanos));
+            checked += accesses.size();
+            new Search(accesses).run(key);
         });
     }
 
@@ -89,20 +89,14 @@ public final class LinearizabilityCheck {
 
     /// Removes the writes that got no response and whose value was never read. The search can
     /// assume that they never took effect.
-    private static List<Access> withoutUnseen(List<Access> accesses) {
+    private static void removeUnseen(List<Access> accesses) {
         Set<String> seen = new HashSet<>();
-        accesses.forEach(access -> {
+        for (Access access : accesses) {
             if (access.seen != null) {
                 seen.add(access.seen);
             }
-        });
-        List<Access> useful = new ArrayList<>();
-        for (Access access : accesses) {
-            if (!access.isOptional() || access.left != null && seen.contains(access.left)) {
-                useful.add(access);
-            }
         }
-        return useful;
+        accesses.removeIf(access -> access.isOptional() && !seen.contains(access.left));
     }
 
     /// A visited state of the search: the calls in the order so far, and the current value.
@@ -141,8 +135,7 @@ public final class LinearizabilityCheck {
                     deepest = Math.max(deepest, doneDue);
                     next = 0;
                 } else if (path.isEmpty()) {
-                    long explained = deepest;
-                    throw new AssertionError("no order of calls explains the values read from " + key + "; " + explained
+                    throw new AssertionError("no order of calls explains the values read from " + key + "; " + deepest
                             + " of " + due + " could be explained; among them " + around());
                 } else {
                     next = back() + 1;

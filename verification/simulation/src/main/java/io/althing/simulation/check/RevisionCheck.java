@@ -3,6 +3,7 @@ package io.althing.simulation.check;
 import io.althing.simulation.workload.RecordedCall;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
+import io.althing.store.command.KeyOperation;
 import io.althing.store.command.RangeQuery;
 import io.althing.store.data.KeyValue;
 import io.althing.store.watch.KeyEvent;
@@ -132,20 +133,17 @@ public final class RevisionCheck {
                     query.revision() > 0 ? query.revision() : commandResult.revision(),
                     false);
         }
-        boolean isChange = switch (commandResult) {
-            case CommandResult.Put put -> true;
-            case CommandResult.Deleted deleted -> deleted.count() > 0;
-            case CommandResult.Transaction transaction -> isChange(transaction);
-            default -> false;
-        };
-        return new Answer(recordedCall, commandResult, commandResult.revision(), isChange);
+        return new Answer(recordedCall, commandResult, commandResult.revision(), isChange(commandResult));
     }
 
-    private static boolean isChange(CommandResult.Transaction transaction) {
-        return transaction.commandResults().stream()
-                .anyMatch(each -> each instanceof CommandResult.Put
-                        || each instanceof CommandResult.Deleted deleted && deleted.count() > 0
-                        || each instanceof CommandResult.Transaction inner && isChange(inner));
+    private static boolean isChange(CommandResult commandResult) {
+        return switch (commandResult) {
+            case CommandResult.Put _ -> true;
+            case CommandResult.Deleted deleted -> deleted.count() > 0;
+            case CommandResult.Transaction(var _, var _, var results) ->
+                results.stream().anyMatch(RevisionCheck::isChange);
+            default -> false;
+        };
     }
 
     private void check(Answer answer) {
@@ -153,8 +151,8 @@ public final class RevisionCheck {
         Command command = answer.recordedCall.command;
         if (query != null) {
             checkRead(answer, query);
-        } else if (command != null && !(answer.commandResult instanceof CommandResult.Failed)) {
-            checkWrite(answer, command);
+        } else if (command instanceof KeyOperation write && !(answer.commandResult instanceof CommandResult.Failed)) {
+            checkWrite(answer, write);
         }
     }
 
@@ -173,13 +171,7 @@ public final class RevisionCheck {
                 () -> "should be " + expected + ": " + answer.recordedCall);
     }
 
-    private void checkWrite(Answer answer, Command command) {
-        boolean isSaid = command instanceof Command.Put
-                || command instanceof Command.DeleteRange
-                || command instanceof Command.Transaction;
-        if (!isSaid) {
-            return;
-        }
+    private void checkWrite(Answer answer, KeyOperation command) {
         CommandResult expected = storeModel.answer(command, answer.revision);
         Checks.require(
                 same(expected, answer.commandResult), () -> "should return " + expected + ": " + answer.recordedCall);

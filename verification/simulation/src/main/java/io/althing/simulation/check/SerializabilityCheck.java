@@ -151,35 +151,29 @@ public final class SerializabilityCheck {
                 free.add(i);
             }
         }
-        int taken = 0;
         while (!free.isEmpty()) {
-            int node = free.removeLast();
-            taken++;
-            for (int target : edges.get(node)) {
+            for (int target : edges.get(free.removeLast())) {
                 if (--incoming[target] == 0) {
                     free.add(target);
                 }
             }
         }
-        if (taken < incoming.length) {
+        if (Arrays.stream(incoming).anyMatch(count -> count > 0)) {
             throw new AssertionError("calls depend on each other in a cycle: " + circle(incoming));
         }
     }
 
     private List<String> circle(int[] incoming) {
-        int[] order = new int[incoming.length];
-        Arrays.fill(order, -1);
         int at = 0;
         while (incoming[at] == 0) {
             at++;
         }
         List<Integer> way = new ArrayList<>();
-        while (order[at] < 0) {
-            order[at] = way.size();
+        while (!way.contains(at)) {
             way.add(at);
             at = previous(at, incoming);
         }
-        return way.subList(order[at], way.size()).reversed().stream()
+        return way.subList(way.indexOf(at), way.size()).reversed().stream()
                 .filter(node -> node < nodes.size())
                 .map(node -> nodes.get(node).recordedCall.toString())
                 .toList();

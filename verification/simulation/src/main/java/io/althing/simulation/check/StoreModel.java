@@ -10,9 +10,7 @@ import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
 import io.althing.store.watch.KeyEvent;
 import java.util.ArrayList;
-import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 
 /// A minimal reference model of the store: a sorted map without history. Checks compare the real
@@ -24,13 +22,9 @@ final class StoreModel {
     private final List<KeyEvent> keyEvents = new ArrayList<>();
 
     List<KeyValue> pairs(KeyRange range) {
-        List<KeyValue> pairs = new ArrayList<>();
-        for (KeyValue pair : state.tailMap(range.from()).values()) {
-            if (range.contains(pair.key())) {
-                pairs.add(pair);
-            }
-        }
-        return pairs;
+        return state.tailMap(range.from()).values().stream()
+                .filter(pair -> range.contains(pair.key()))
+                .toList();
     }
 
     /// Applies an event of the history.
@@ -49,26 +43,34 @@ final class StoreModel {
 
     /// Executes a command on a copy of the state and returns its result. Its events are in
     /// [#events].
-    CommandResult answer(Command command, long revision) {
+    CommandResult answer(KeyOperation command, long revision) {
         StoreModel copy = new StoreModel();
         copy.state.putAll(state);
-        CommandResult commandResult = copy.execute(command, revision);
+        CommandResult commandResult = copy.execute(command, revision, this);
         keyEvents.clear();
         keyEvents.addAll(copy.keyEvents);
         return commandResult;
     }
 
-    @SuppressWarnings("IdentityHashMapUsage") // Comparing large bodies by content would be slow.
-    private CommandResult execute(Command command, long revision) {
-        return switch (command) {
+    /// Executes an operation on this model.
+    ///
+    /// @param before the state before the outermost transaction, on which all conditions are evaluated
+    private CommandResult execute(KeyOperation operation, long revision, StoreModel before) {
+        return switch (operation) {
             case Command.Put put -> put(put, revision);
             case Command.DeleteRange delete -> delete(delete, revision);
-            case Command.Transaction transaction -> {
-                Map<Command.Transaction, Boolean> branches = new IdentityHashMap<>();
-                choose(transaction, branches);
-                yield transaction(transaction, branches, revision);
+            case RangeQuery query -> {
+                List<KeyValue> pairs = pairs(query.range());
+                yield new CommandResult.Range(revision, pairs, pairs.size(), false);
             }
-            default -> new CommandResult.Done(revision);
+            case Command.Transaction(var conditions, var success, var failure) -> {
+                boolean holds = conditions.stream().allMatch(before::holds);
+                List<CommandResult> results = new ArrayList<>();
+                for (KeyOperation each : holds ? success : failure) {
+                    results.add(execute(each, revision, before));
+                }
+                yield new CommandResult.Transaction(revision, holds, results);
+            }
         };
     }
 
@@ -100,37 +102,6 @@ final class StoreModel {
             happens(new KeyEvent(true, new KeyValue(pair.key(), 0, revision, 0, Bytes.EMPTY, 0), pair));
         }
         return new CommandResult.Deleted(revision, gone.size(), gone);
-    }
-
-    /// Chooses the branch of the transaction and of its nested transactions. All conditions are
-    /// evaluated on the state before the outermost transaction.
-    private void choose(Command.Transaction transaction, Map<Command.Transaction, Boolean> branches) {
-        boolean holds = transaction.keyConditions().stream().allMatch(this::holds);
-        branches.put(transaction, holds);
-        for (KeyOperation keyOperation : holds ? transaction.success() : transaction.failure()) {
-            if (keyOperation instanceof Command.Transaction inner) {
-                choose(inner, branches);
-            }
-        }
-    }
-
-    private CommandResult transaction(
-            Command.Transaction transaction, Map<Command.Transaction, Boolean> branches, long revision) {
-        boolean holds = Boolean.TRUE.equals(branches.get(transaction));
-        List<CommandResult> commandResults = new ArrayList<>();
-        for (KeyOperation keyOperation : holds ? transaction.success() : transaction.failure()) {
-            commandResults.add(
-                    switch (keyOperation) {
-                        case Command.Put put -> put(put, revision);
-                        case Command.DeleteRange delete -> delete(delete, revision);
-                        case RangeQuery query -> {
-                            List<KeyValue> pairs = pairs(query.range());
-                            yield new CommandResult.Range(revision, pairs, pairs.size(), false);
-                        }
-                        case Command.Transaction inner -> transaction(inner, branches, revision);
-                    });
-        }
-        return new CommandResult.Transaction(revision, holds, commandResults);
     }
 
     private boolean holds(KeyCondition keyCondition) {

@@ -44,10 +44,11 @@ public final class WatchCheck {
     }
 
     private void check(RecordedWatch recordedWatch, Map<Long, List<@Nullable KeyValue>> before) {
+        List<KeyEvent> events = recordedWatch.events();
         int at = 0;
         if (recordedWatch.upTo() < recordedWatch.from) {
             Checks.require(
-                    recordedWatch.events().isEmpty(),
+                    events.isEmpty(),
                     () -> "a watcher receives events before its start revision: " + recordedWatch.from);
             return;
         }
@@ -64,31 +65,25 @@ public final class WatchCheck {
                 if (!isWanted) {
                     continue;
                 }
-                KeyEvent received = at < recordedWatch.events().size()
-                        ? recordedWatch.events().get(at)
-                        : null;
+                KeyEvent received = at < events.size() ? events.get(at) : null;
                 at++;
-                Checks.require(
-                        received != null
-                                && received.isDelete() == due.isDelete()
-                                && received.pair().equals(due.pair()),
-                        () -> "a watcher from " + recordedWatch.from + " receives " + received + " instead of " + due);
-                if (received != null) {
-                    KeyValue was =
-                            before.getOrDefault(entry.getKey(), List.of()).get(i);
-                    checkPrevious(recordedWatch, received, was);
+                if (received == null
+                        || received.isDelete() != due.isDelete()
+                        || !received.pair().equals(due.pair())) {
+                    throw new AssertionError(
+                            "a watcher from " + recordedWatch.from + " receives " + received + " instead of " + due);
                 }
+                KeyValue was = before.getOrDefault(entry.getKey(), List.of()).get(i);
+                checkPrevious(recordedWatch, received, was);
                 checked++;
             }
         }
         int all = at;
         Checks.require(
-                all == recordedWatch.events().size(),
+                all == events.size(),
                 () -> "a watcher from " + recordedWatch.from + " to " + recordedWatch.upTo()
                         + " receives additional events: "
-                        + recordedWatch
-                                .events()
-                                .subList(all, recordedWatch.events().size()));
+                        + events.subList(all, events.size()));
     }
 
     /// Checks the previous value in an event. It may be absent, because it may have been compacted.

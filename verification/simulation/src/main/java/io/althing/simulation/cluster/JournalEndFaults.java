@@ -50,9 +50,7 @@ final class JournalEndFaults {
         for (SimMember member : cluster.up()) {
             boolean isChosen = member.equals(victim) || (others >> (member.id.value() - 1) & 1) == 1;
             if (isChosen && !member.disk.isDamaged() && member.process() instanceof SimProcess process) {
-                SortedMap<Path, SimFile> segments = new TreeMap<>(member.disk.files());
-                segments.keySet().removeIf(name -> !isSegment(name));
-                var newest = segments.lastEntry();
+                var newest = member.disk.segments().lastEntry();
                 targets.add(new Target(
                         member, process, newest.getKey(), newest.getValue().lastSync()));
             }
@@ -71,10 +69,6 @@ final class JournalEndFaults {
         return !targets.isEmpty();
     }
 
-    private static boolean isSegment(Path name) {
-        return name.toString().endsWith(".journal");
-    }
-
     private void inject(Target target) {
         SimMember member = target.member;
         member.crash(CrashPolicy.values()[random.nextInt(CrashPolicy.values().length)]);
@@ -83,7 +77,7 @@ final class JournalEndFaults {
         Damage damage = Damage.values()[random.nextInt(Damage.values().length)];
         say.accept("damages " + target.segment + " of m" + member.id.value() + " for one start: " + damage);
         if (damage == Damage.DELETION) {
-            files.tailMap(target.segment).keySet().removeIf(JournalEndFaults::isSegment);
+            member.disk.segments().tailMap(target.segment).keySet().forEach(files::remove);
         } else {
             files.computeIfPresent(target.segment, (_, file) -> damaged(file.content(), damage, target.write));
         }

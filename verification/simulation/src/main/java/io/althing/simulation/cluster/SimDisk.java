@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
@@ -182,10 +182,7 @@ public final class SimDisk {
     /// Damages a random journal file, and returns whether it did so. The last synced write is
     /// spared, because it may be less than a second old; see [JournalEndFaults].
     public boolean damage(BiPredicate<SimFile, RandomGenerator> how) {
-        List<SimFile> candidates = names.entrySet().stream()
-                .filter(entry -> entry.getKey().toString().endsWith(".journal"))
-                .map(Map.Entry::getValue)
-                .toList();
+        List<SimFile> candidates = List.copyOf(segments().values());
         if (candidates.isEmpty()) {
             return false;
         }
@@ -198,9 +195,7 @@ public final class SimDisk {
 
     /// Deletes a journal file other than the newest; returns whether there was one.
     public boolean loseFile() {
-        List<Path> files = names.keySet().stream()
-                .filter(name -> name.toString().endsWith(".journal"))
-                .toList();
+        List<Path> files = List.copyOf(segments().keySet());
         if (files.size() < 2) {
             return false;
         }
@@ -216,6 +211,13 @@ public final class SimDisk {
         return names;
     }
 
+    /// Returns a copy of [#files] that has only the files of the journal, the oldest first.
+    SortedMap<Path, SimFile> segments() {
+        SortedMap<Path, SimFile> segments = new TreeMap<>(names);
+        segments.keySet().removeIf(name -> !name.toString().endsWith(".journal"));
+        return segments;
+    }
+
     /// Returns the name and a hash of the content of each file.
     List<String> fingerprints() {
         return names.entrySet().stream()
@@ -225,7 +227,7 @@ public final class SimDisk {
     }
 
     private void change(Path name, @Nullable SimFile simFile, @Nullable Path gone) {
-        NameChange change = new NameChange(parent(name), name, simFile, gone);
+        NameChange change = new NameChange(Objects.requireNonNullElse(name.getParent(), name), name, simFile, gone);
         apply(change, names);
         pendingNames.add(change);
     }
@@ -241,11 +243,6 @@ public final class SimDisk {
         }
     }
 
-    private static Path parent(Path name) {
-        Path parent = name.getParent();
-        return parent == null ? name : parent;
-    }
-
     private void makeDurable(NameChange change) {
         apply(change, durableNames);
     }
@@ -254,7 +251,7 @@ public final class SimDisk {
         private boolean hasFailed;
 
         private void operation() {
-            if (!isCurrent()) {
+            if (!mount.equals(this)) {
                 throw new PowerLossError();
             }
             if (operationsToPowerLoss >= 0 && operationsToPowerLoss-- == 0) {
@@ -272,10 +269,6 @@ public final class SimDisk {
                 hasFailed = true;
                 throw new IOException("no space left on device");
             }
-        }
-
-        private boolean isCurrent() {
-            return mount.equals(this);
         }
 
         private SimFile content(Path file) throws IOException {

@@ -156,19 +156,12 @@ public final class SimFile {
     /// Simulates a crash. The durable content survives, and the policy selects which unsynced
     /// writes survive too.
     void crash(CrashPolicy policy, RandomGenerator random) {
-        int kept = policy == CrashPolicy.PREFIX ? random.nextInt(pending.size() + 1) : 0;
-        for (int i = 0; i < pending.size(); i++) {
-            Pending change = pending.get(i);
-            switch (policy) {
-                case NONE, PROCESS -> {}
-                case ALL -> durable.apply(change);
-                case PREFIX -> {
-                    if (i < kept) {
-                        durable.apply(change);
-                    }
-                }
-                case SECTORS -> keepSectors(change, random);
-            }
+        switch (policy) {
+            case NONE, PROCESS -> {}
+            case ALL -> pending.forEach(durable::apply);
+            case PREFIX ->
+                pending.subList(0, random.nextInt(pending.size() + 1)).forEach(durable::apply);
+            case SECTORS -> pending.forEach(change -> keepSectors(change, random));
         }
         pending.clear();
         seen = durable.copy();

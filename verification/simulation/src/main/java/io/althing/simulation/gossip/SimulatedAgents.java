@@ -10,9 +10,11 @@ import io.althing.gossip.message.AgentStatus;
 import io.althing.gossip.message.GossipCodec;
 import io.althing.gossip.message.GossipMessage;
 import io.althing.gossip.packet.PacketCipher;
+import io.althing.simulation.cluster.SimScheduler;
+import io.althing.simulation.run.TraceListener;
+import io.althing.simulation.script.Randomness;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
@@ -27,18 +29,8 @@ public final class SimulatedAgents {
     private final SplittableRandom random;
     private final RandomGenerator network;
     private final List<Node> nodes = new ArrayList<>();
-    private final PriorityQueue<Event> events = new PriorityQueue<>();
+    private final SimScheduler scheduler;
     private final GossipMeasurements measurements = new GossipMeasurements();
-    private long nowNanos;
-    private long lastEvent;
-
-    /// An input, such as a packet or a timer tick, that is scheduled for one agent.
-    private record Event(long atNanos, long number, int agent, GossipInput input) implements Comparable<Event> {
-        @Override
-        public int compareTo(Event other) {
-            return atNanos != other.atNanos ? Long.compare(atNanos, other.atNanos) : Long.compare(number, other.number);
-        }
-    }
 
     private static final class Node {
         private final Gossip gossip;
@@ -56,6 +48,7 @@ public final class SimulatedAgents {
         this.conditions = conditions;
         this.random = new SplittableRandom(seed);
         this.network = random.split();
+        this.scheduler = new SimScheduler(new Randomness(seed), TraceListener.NONE);
         List<Agent> agents = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             agents.add(new Agent(name(i), address(i), 0, AgentStatus.ALIVE));
@@ -82,7 +75,7 @@ public final class SimulatedAgents {
 
     private int start(AgentTable known) {
         int agent = nodes.size();
-        Node node = new Node(new Gossip(name(agent), address(agent), options, random.split(), known, nowNanos));
+        Node node = new Node(new Gossip(name(agent), address(agent), options, random.split(), known, nowNanos()));
         nodes.add(node);
         scheduleTick(agent, node);
         return agent;
@@ -93,7 +86,7 @@ public final class SimulatedAgents {
     }
 
     public long nowNanos() {
-        return nowNanos;
+        return scheduler.nowNanos();
     }
 
     /// Starts a new agent that joins through agent 0, and returns its number.
@@ -120,46 +113,41 @@ public final class SimulatedAgents {
     }
 
     public void run(long nanos) {
-        long end = nowNanos + nanos;
-        while (!events.isEmpty() && events.peek().atNanos() <= end) {
-            process(events.remove());
-        }
-        nowNanos = end;
+        scheduler.run(nanos, () -> {}, () -> false);
     }
 
-    private void process(Event event) {
-        nowNanos = event.atNanos();
-        Node node = nodes.get(event.agent());
-        boolean isTick = event.input() instanceof GossipInput.Tick;
-        if (node.isStopped || (isTick && node.tickNanos != event.atNanos())) {
+    private void process(int agent, GossipInput input) {
+        Node node = nodes.get(agent);
+        boolean isTick = input instanceof GossipInput.Tick;
+        if (node.isStopped || (isTick && node.tickNanos != nowNanos())) {
             return;
         }
-        long processedNanos = conditions.processedNanos(event.agent(), nowNanos);
-        if (processedNanos > nowNanos) {
+        long processedNanos = conditions.processedNanos(agent, nowNanos());
+        if (processedNanos > nowNanos()) {
             if (isTick) {
                 node.tickNanos = processedNanos;
             }
-            schedule(processedNanos, event.agent(), event.input());
+            schedule(processedNanos, agent, input);
             return;
         }
         if (isTick) {
             node.tickNanos = Long.MAX_VALUE;
         }
-        step(event.agent(), node, event.input());
+        step(agent, node, input);
     }
 
     private void step(int agent, Node node, GossipInput input) {
-        for (GossipEffect effect : node.gossip.step(nowNanos, input)) {
+        for (GossipEffect effect : node.gossip.step(nowNanos(), input)) {
             switch (effect) {
                 case GossipEffect.Send(var to, var messages) -> send(agent, to, messages);
                 case GossipEffect.Exchange(var to) -> exchange(agent, to);
                 case GossipEffect.Changed(var changed) -> {
                     int subject = numberOf(changed.address());
-                    measurements.changed(nowNanos, changed, nodes.get(subject).isStopped, conditions.isSlow(subject));
+                    measurements.changed(nowNanos(), changed, nodes.get(subject).isStopped, conditions.isSlow(subject));
                 }
                 case GossipEffect.RecordFailure(var failed) -> {
-                    measurements.recorded(nowNanos, failed);
-                    schedule(nowNanos + latency(), agent, new GossipInput.FailureRecorded(failed));
+                    measurements.recorded(nowNanos(), failed);
+                    schedule(nowNanos() + latency(), agent, new GossipInput.FailureRecorded(failed));
                 }
                 case GossipEffect.Refuted _, GossipEffect.NameConflict _, GossipEffect.LeaveSent _ -> {}
             }
@@ -168,16 +156,16 @@ public final class SimulatedAgents {
     }
 
     private void scheduleTick(int agent, Node node) {
-        long wake = Math.max(nowNanos, node.gossip.wakeNanos());
+        long wake = Math.max(nowNanos(), node.gossip.wakeNanos());
         if (wake < node.tickNanos) {
             node.tickNanos = wake;
             schedule(wake, agent, new GossipInput.Tick());
         }
     }
 
+    /// Schedules an input, such as a packet or a timer tick, for one agent.
     private void schedule(long atNanos, int agent, GossipInput input) {
-        lastEvent++;
-        events.add(new Event(atNanos, lastEvent, agent, input));
+        scheduler.after(atNanos - nowNanos(), () -> process(agent, input));
     }
 
     private long latency() {
@@ -192,7 +180,7 @@ public final class SimulatedAgents {
         }
         measurements.sent(sizeBytes);
         if (network.nextDouble() >= conditions.loss()) {
-            schedule(nowNanos + latency(), numberOf(to), new GossipInput.Received(address(from), messages));
+            schedule(nowNanos() + latency(), numberOf(to), new GossipInput.Received(address(from), messages));
         }
     }
 
@@ -206,7 +194,7 @@ public final class SimulatedAgents {
         AgentTable own = nodes.get(from).gossip.agents();
         AgentTable theirs = other.gossip.agents();
         measurements.exchanged(own, theirs);
-        schedule(nowNanos + 3 * latency(), numberOf(to), new GossipInput.TableReceived(own));
-        schedule(nowNanos + 4 * latency(), from, new GossipInput.TableReceived(theirs));
+        schedule(nowNanos() + 3 * latency(), numberOf(to), new GossipInput.TableReceived(own));
+        schedule(nowNanos() + 4 * latency(), from, new GossipInput.TableReceived(theirs));
     }
 }

@@ -154,7 +154,10 @@ public final class PatchCompiler {
             throw new IllegalStateException("patches need a JDK; this Java runtime has no compiler");
         }
         List<JavaFileObject> units = new ArrayList<>();
-        files.forEach((file, text) -> units.add(new Text(file, text)));
+        files.forEach((file, text) -> {
+            URI name = URI.create("string:///" + file.substring(file.indexOf("src/main/java/")));
+            units.add(SimpleJavaFileObject.forSource(name, text));
+        });
         StringWriter messages = new StringWriter();
         try (StandardJavaFileManager standard = compiler.getStandardFileManager(null, Locale.ROOT, null);
                 Memory memory = new Memory(standard)) {
@@ -179,25 +182,6 @@ public final class PatchCompiler {
                     .newInstance();
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(e);
-        }
-    }
-
-    private static final class Text extends SimpleJavaFileObject {
-        private final String text;
-
-        Text(String file, String text) {
-            super(URI.create("string:///" + file.substring(file.indexOf("src/main/java/"))), Kind.SOURCE);
-            this.text = text;
-        }
-
-        @Override
-        public CharSequence getCharContent(boolean isLenient) {
-            return text;
-        }
-
-        @Override
-        public boolean isNameCompatible(String simpleName, Kind kind) {
-            return getName().endsWith("/" + simpleName + kind.extension);
         }
     }
 

@@ -5,11 +5,12 @@ import io.althing.simulation.cluster.SimScheduler;
 import io.althing.simulation.script.SimConditions;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
-import io.althing.store.command.RangeQuery;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /// Clients that send random requests to any member, one at a time.
@@ -37,38 +38,18 @@ public final class KeyValueWorkload {
     }
 
     private void think(int client, RandomGenerator random) {
-        long nanos = (long) (-Math.log(1 - random.nextDouble()) * simConditions.thinkMillis() * MILLI);
-        recorder.after(client, nanos, () -> {
-            if (!recorder.isClosed()) {
-                ask(client, random);
-            }
-        });
+        LongSupplier nanos = () -> (long) (-Math.log(1 - random.nextDouble()) * simConditions.thinkMillis() * MILLI);
+        recorder.afterPause(client, random, nanos, member -> ask(client, random, member));
     }
 
-    private void ask(int client, RandomGenerator random) {
-        Optional<SimMember> up = recorder.anyMember(random);
-        if (up.isEmpty()) {
-            think(client, random);
-            return;
-        }
-        SimMember member = up.get();
+    private void ask(int client, RandomGenerator random, SimMember member) {
+        Consumer<RecordedCall> then = recordedCall -> handleResponse(recordedCall, client, random);
         int what = random.nextInt(RequestGenerator.KINDS);
         if (RequestGenerator.isWrite(what)) {
             List<String> values = new ArrayList<>();
-            recorder.write(
-                    client,
-                    member,
-                    requestGenerator.command(what, random, values),
-                    values,
-                    recordedCall -> handleResponse(recordedCall, client, random));
+            recorder.write(client, member, requestGenerator.command(what, random, values), values, then);
         } else {
-            RangeQuery query = requestGenerator.query(what, random);
-            recorder.read(
-                    client,
-                    member,
-                    query,
-                    RequestGenerator.isLocal(what),
-                    recordedCall -> handleResponse(recordedCall, client, random));
+            recorder.read(client, member, requestGenerator.query(what, random), RequestGenerator.isLocal(what), then);
         }
     }
 

@@ -8,7 +8,6 @@ import io.althing.store.StoreView;
 import io.althing.store.command.Command;
 import io.althing.store.module.StateMachineModules;
 import java.util.List;
-import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /// Simulates clients that send the requests of a [ModuleWorkload] to random members. Each client
@@ -47,23 +46,14 @@ public final class ModuleClients {
     }
 
     private void pause(int client, RandomGenerator random) {
-        recorder.after(client, random.nextLong(PAUSE_NANOS_MAX), () -> {
-            if (!recorder.isClosed()) {
-                send(client, random);
-            }
-        });
+        recorder.afterPause(client, random, () -> random.nextLong(PAUSE_NANOS_MAX), to -> send(client, random, to));
     }
 
-    private void send(int client, RandomGenerator random) {
-        Optional<SimMember> member = recorder.anyMember(random);
-        if (member.isEmpty()) {
-            pause(client, random);
-            return;
-        }
-        StoreView store = member.get().member().store();
+    private void send(int client, RandomGenerator random, SimMember member) {
+        StoreView store = member.member().store();
         Command next = workload.next(store, random);
         if (FeatureGate.refusal(next, store.membership(), modules) == null) {
-            recorder.write(client, member.get(), next, List.of(), recordedCall -> pause(client, random));
+            recorder.write(client, member, next, List.of(), recordedCall -> pause(client, random));
         } else {
             // Skip the request. The member would reject it from its local state, with a revision that may be older
             // than one that clients have seen.

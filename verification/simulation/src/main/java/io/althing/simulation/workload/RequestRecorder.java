@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -96,6 +97,16 @@ public final class RequestRecorder {
     public Optional<SimMember> anyMember(RandomGenerator random) {
         List<SimMember> up = cluster.up();
         return up.isEmpty() ? Optional.empty() : Optional.of(up.get(random.nextInt(up.size())));
+    }
+
+    /// Runs a client's task on a random member after a pause, unless the run is ending by then. While
+    /// all members are down, the client pauses again.
+    public void afterPause(int client, RandomGenerator random, LongSupplier pauseNanos, Consumer<SimMember> task) {
+        after(client, pauseNanos.getAsLong(), () -> {
+            if (!isClosed) {
+                anyMember(random).ifPresentOrElse(task, () -> afterPause(client, random, pauseNanos, task));
+            }
+        });
     }
 
     public void write(int client, SimMember member, Command command, List<String> values, Consumer<RecordedCall> then) {

@@ -76,7 +76,7 @@ public final class WatchWorkload {
             int client = simConditions.clients() + simConditions.lockers() + i;
             RandomGenerator random = scheduler.randomness().of("watcher", client);
             WatchClient watchClient = new WatchClient(client, random);
-            recorder.after(client, random.nextLong(3_000 * MILLI), watchClient::open);
+            recorder.after(client, random.nextLong(3_000 * MILLI), () -> watchClient.open(null));
         }
     }
 
@@ -85,10 +85,6 @@ public final class WatchWorkload {
         private final RandomGenerator random;
         private final WatchFilter filter;
         private final long paceNanos;
-        private @Nullable SimMember member;
-        private int life;
-        private @Nullable StoreWatcher storeWatcher;
-        private @Nullable RecordedWatch recordedWatch;
 
         WatchClient(int client, RandomGenerator random) {
             this.client = client;
@@ -97,16 +93,14 @@ public final class WatchWorkload {
             this.paceNanos = random.nextLong(5, 1_500) * MILLI;
         }
 
-        void open() {
+        /// Opens a watch at any member. It continues `before`, unless that is null.
+        void open(@Nullable RecordedWatch before) {
             Optional<SimMember> up = recorder.anyMember(random);
             if (up.isEmpty()) {
-                recorder.after(client, paceNanos, this::open);
+                recorder.after(client, paceNanos, () -> open(before));
                 return;
             }
             SimMember at = up.get();
-            member = at;
-            life = at.incarnation();
-            RecordedWatch before = recordedWatch;
             long from = before == null ? firstRevision() : before.upTo + 1;
             StoreWatcher next = at.member()
                     .watches()
@@ -117,11 +111,7 @@ public final class WatchWorkload {
                             filter.wantsDeletes(),
                             filter.withPrevious(),
                             () -> {});
-            storeWatcher = next;
-            if (before == null) {
-                startRecording(from == 0 ? next.openedAt() + 1 : from);
-            }
-            poll();
+            poll(at, next, before == null ? startRecording(from == 0 ? next.openedAt() + 1 : from) : before);
         }
 
         private long firstRevision() {
@@ -132,43 +122,36 @@ public final class WatchWorkload {
             };
         }
 
-        private void startRecording(long from) {
+        private RecordedWatch startRecording(long from) {
             RecordedWatch next = new RecordedWatch(filter, from);
-            recordedWatch = next;
             recordedWatches.add(next);
+            return next;
         }
 
-        private void poll() {
+        private void poll(SimMember member, StoreWatcher watcher, RecordedWatch current) {
+            int life = member.incarnation();
             recorder.after(client, random.nextLong(paceNanos) + 1, () -> {
-                SimMember at = member;
-                if (at == null || !at.isUp() || at.incarnation() != life) {
-                    open();
-                    return;
+                if (member.isUp() && member.incarnation() == life) {
+                    member.attempt(() -> take(member, watcher, current));
+                } else {
+                    open(current);
                 }
-                at.attempt(this::take);
             });
         }
 
-        private void take() {
-            StoreWatcher open = storeWatcher;
-            RecordedWatch current = recordedWatch;
-            if (open == null || current == null) {
-                return;
-            }
-            switch (open.poll(random.nextInt(50, 20_000))) {
-                case StoreWatcher.PollResult.Events(var keyEvents, var revision, var _) -> {
+        private void take(SimMember member, StoreWatcher watcher, RecordedWatch current) {
+            switch (watcher.poll(random.nextInt(50, 20_000))) {
+                case StoreWatcher.PollResult.Events(var keyEvents, var _, var _) ->
                     current.add(keyEvents, keyEvents.getLast().pair().modRevision());
-                }
                 case StoreWatcher.PollResult.NoEvents(var revision) -> current.add(List.of(), revision);
                 case StoreWatcher.PollResult.Compacted(var revision) -> {
-                    open.close();
+                    watcher.close();
                     current.checkCompacted(revision);
-                    startRecording(revision + 1);
-                    open();
+                    open(startRecording(revision + 1));
                     return;
                 }
             }
-            poll();
+            poll(member, watcher, current);
         }
     }
 }
