@@ -26,6 +26,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -142,7 +143,7 @@ final class Registrations implements AutoCloseable {
         /// should have removed.
         synchronized void succeeded(ServiceId service, Set<InstanceId> wanted, long change) {
             if (isLatest(service, change)) {
-                unconfirmed -= services.remove(service).unconfirmed();
+                unconfirmed -= Objects.requireNonNull(services.remove(service)).unconfirmed();
                 if (!wanted.isEmpty()) {
                     services.put(service, new Registered(change, wanted, 0));
                 }
