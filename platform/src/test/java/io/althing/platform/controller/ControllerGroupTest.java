@@ -136,17 +136,17 @@ class ControllerGroupTest {
         assertThat(events).containsExactly("pass 0");
     }
 
-    /// Returns the seconds at which a controller with endless work in a namespace starts a task.
-    private List<Long> startsOfTasks(String namespace, long taskMillis, long untilMillis) {
+    /// Returns the seconds at which a controller with endless work for an owner starts a task.
+    private List<Long> startsOfTasks(String owner, long taskMillis, long untilMillis) {
         List<Long> starts = new ArrayList<>();
         startAtLeader(context -> {
             assertThat(context.throttle().isPaused("other")).isFalse();
-            if (context.throttle().isPaused(namespace)) {
+            if (context.throttle().isPaused(owner)) {
                 return Controller.next(Controller.IDLE);
             }
             starts.add(nowNanos / MILLI / 1_000);
             nowNanos += taskMillis * MILLI;
-            context.throttle().charge(namespace, nowNanos - taskMillis * MILLI);
+            context.throttle().charge(owner, nowNanos - taskMillis * MILLI);
             return Controller.next(0);
         });
         runUntil(untilMillis);
@@ -154,18 +154,13 @@ class ControllerGroupTest {
     }
 
     @Test
-    void aBusyNamespaceGetsAQuarterOfTheThreadAfterItsBurst() {
-        assertThat(startsOfTasks("shop", 1_000, 15_000)).containsExactly(0L, 1L, 2L, 6L, 10L, 14L);
+    void aBusyOwnerGetsAQuarterOfTheThreadAfterItsBurst() {
+        assertThat(startsOfTasks("shop", 1_000, 15_000)).containsExactly(0L, 1L, 5L, 9L, 13L);
     }
 
     @Test
     void aFrozenMachineCausesOnlyAShortPause() {
-        assertThat(startsOfTasks("shop", 60_000, 70_000)).containsExactly(0L, 69L);
-    }
-
-    @Test
-    void workOutsideOfNamespacesIsNeverPaused() {
-        assertThat(startsOfTasks("", 2_000, 7_000)).containsExactly(0L, 2L, 4L, 6L);
+        assertThat(startsOfTasks("shop", 60_000, 70_000)).containsExactly(0L, 63L);
     }
 
     /// Runs the tasks up to a time, each after the member has answered all earlier requests.

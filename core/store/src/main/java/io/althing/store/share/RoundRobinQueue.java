@@ -53,19 +53,14 @@ public final class RoundRobinQueue<T> {
     /// Returns the owner whose item may start next, or null if none may. That is the waiting owner
     /// with the fewest running items, so busy owners end up with equal numbers of slots.
     public @Nullable String nextOwner(FairSlots running) {
-        return byOwner.keySet().stream()
-                .filter(owner -> !running.isFullFor(owner))
-                .min(Comparator.comparingLong(running::heldBy))
-                .orElse(null);
+        return nextOwner(running, _ -> false);
     }
 
-    /// Works like [#nextOwner], but returns the item, and passes over those that may not start now.
-    public @Nullable T next(FairSlots running, Predicate<T> mayStart) {
-        return byOwner.entrySet().stream()
-                .filter(own -> !running.isFullFor(own.getKey()))
-                .sorted(Comparator.comparingLong(own -> running.heldBy(own.getKey())))
-                .flatMap(own -> own.getValue().stream().filter(mayStart).findFirst().stream())
-                .findFirst()
+    /// Works like [#nextOwner(FairSlots)], but passes over the paused owners.
+    public @Nullable String nextOwner(FairSlots running, Predicate<String> isPaused) {
+        return byOwner.keySet().stream()
+                .filter(owner -> !running.isFullFor(owner) && !isPaused.test(owner))
+                .min(Comparator.comparingLong(running::heldBy))
                 .orElse(null);
     }
 

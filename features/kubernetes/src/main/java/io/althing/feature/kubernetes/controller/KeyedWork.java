@@ -36,7 +36,6 @@ final class KeyedWork {
     private record Delayed(long dueMillis, ObjectKey key, String owner) {}
 
     private final UnaryOperator<String> ownerOfNamespace;
-    private final Predicate<ObjectKey> mayStart;
     private final RoundRobinQueue<ObjectKey> ready = new RoundRobinQueue<>();
     private final FairSlots runningSlots = new FairSlots(RUNNING_MAX);
     private final FairSlots delayedSlots = new FairSlots(Long.MAX_VALUE);
@@ -57,12 +56,12 @@ final class KeyedWork {
     private final Map<ObjectKey, Long> restsUntilMillis = new HashMap<>();
 
     private int keysMax = Integer.MAX_VALUE;
+    private Predicate<String> isPaused = _ -> false;
     private FairSweep sweep;
 
     private long nextSweepMillis = Long.MAX_VALUE;
 
-    KeyedWork(UnaryOperator<String> ownerOfNamespace, Predicate<String> isNamespacePaused) {
-        this.mayStart = key -> !isNamespacePaused.test(key.namespace());
+    KeyedWork(UnaryOperator<String> ownerOfNamespace) {
         this.ownerOfNamespace = ownerOfNamespace;
         this.sweep = new FairSweep(Stream::empty, ownerOfNamespace, _ -> true);
     }
@@ -73,6 +72,11 @@ final class KeyedWork {
     void limit(int max, Supplier<Stream<ObjectKey>> allKeys) {
         keysMax = max;
         sweep = new FairSweep(allKeys, ownerOfNamespace, this::needsKeysFromSweep);
+    }
+
+    /// Hands out no keys of an owner while that owner is paused.
+    void pauseWhile(Predicate<String> isOwnerPaused) {
+        isPaused = isOwnerPaused;
     }
 
     /// Starts a sweep as soon as the current one, if there is one, has ended.
@@ -162,12 +166,11 @@ final class KeyedWork {
             add(key);
         }
         continueSweep(nowMillis);
-        ObjectKey key = ready.next(runningSlots, mayStart);
-        if (key == null) {
+        String owner = ready.nextOwner(runningSlots, isPaused);
+        if (owner == null) {
             return null;
         }
-        String owner = Objects.requireNonNull(owners.get(key));
-        ready.remove(owner, key);
+        ObjectKey key = ready.removeFirst(owner);
         runningSlots.add(owner, 1);
         cancelDelay(key);
         running.put(key, false);
@@ -206,7 +209,7 @@ final class KeyedWork {
     /// Returns the time at which [#take] should be called next: 0 for now, and [Long#MAX_VALUE] if
     /// nothing is scheduled.
     long dueMillis() {
-        if (ready.next(runningSlots, mayStart) != null || sweep.canAdvance()) {
+        if (ready.nextOwner(runningSlots, isPaused) != null || sweep.canAdvance()) {
             return 0;
         }
         return Math.min(delayed.isEmpty() ? Long.MAX_VALUE : delayed.first().dueMillis, nextSweepMillis);

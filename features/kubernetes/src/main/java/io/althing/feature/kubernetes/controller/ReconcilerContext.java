@@ -36,7 +36,7 @@ public final class ReconcilerContext {
 
     ReconcilerContext(
             String name, ControllerContext platform, StoredObjects stored, ObjectApi api, EventRecorder events) {
-        this.work = new KeyedWork(platform::ownerOf, platform.throttle()::isPaused);
+        this.work = new KeyedWork(platform::ownerOf);
         this.name = name;
         this.platform = platform;
         this.stored = stored;

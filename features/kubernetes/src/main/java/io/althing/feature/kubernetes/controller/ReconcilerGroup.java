@@ -15,6 +15,7 @@ import io.althing.platform.scope.WorkCancelledException;
 import io.althing.store.memory.HeapShare;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,10 @@ public final class ReconcilerGroup implements Controller, ObjectFeed.Listener {
     /// A warning is logged when a key has failed this many times in a row. By then the back-off has
     /// grown to a few seconds.
     private static final int LOGGED_FAILURE = 10;
+
+    /// These turn small requests into much work, so they wait while a team is paused. The others finish
+    /// that work, and keep endpoints and evictions up to date.
+    private static final Set<String> THROTTLED = Set.of("deployment", "replicaset", "statefulset", "daemonset", "job");
 
     private record Running(
             String name, ReconcilerContext context, ObjectReconciler reconciler, ReconcilerMetrics.Counts counts) {}
@@ -59,6 +64,9 @@ public final class ReconcilerGroup implements Controller, ObjectFeed.Listener {
         var events = new EventRecorder(api, platform, metrics);
         for (ReconcilerSpec spec : specs) {
             var context = new ReconcilerContext(spec.name(), platform, stored, writes, events);
+            if (THROTTLED.contains(spec.name())) {
+                context.work.pauseWhile(platform.throttle()::isPaused);
+            }
             running.add(new Running(spec.name(), context, spec.create().apply(context), metrics.of(spec.name())));
         }
         new ObjectFeed(platform, cache, writes, this).start();

@@ -14,6 +14,7 @@ import io.althing.feature.kubernetes.controller.WriteFailures;
 import io.althing.feature.kubernetes.object.ApiResource;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectKey;
+import io.althing.platform.controller.OwnerThrottle;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
@@ -105,6 +106,13 @@ public final class PodScheduler implements ObjectReconciler {
     public CompletionStage<?> reconcile(ObjectKey key) {
         if (key.equals(DECISIONS)) {
             decide();
+            return completedFuture(null);
+        }
+        boolean isUnfit =
+                queue.placement(key) instanceof Placement known && known.node().isEmpty();
+        if (isUnfit && context.platform().throttle().isPaused(context.platform().ownerOf(key.namespace()))) {
+            // One new node changes the reason in the status of every pod that fits nowhere.
+            context.enqueueAfter(key, OwnerThrottle.PAUSE_MILLIS);
             return completedFuture(null);
         }
         // After a rejected binding, this lets the pod enter the queue again.

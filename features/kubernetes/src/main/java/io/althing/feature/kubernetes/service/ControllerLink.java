@@ -18,7 +18,7 @@ record ControllerLink(ControllerContext context) implements StoreLink {
         Executor charged = task -> execute(() -> {
             long beganNanos = context.nanoTime();
             task.run();
-            context.throttle().charge(namespace, beganNanos);
+            context.throttle().charge(context.ownerOf(namespace), beganNanos);
         });
         return CompletableFuture.supplyAsync(request, charged).thenCompose(result -> result);
     }

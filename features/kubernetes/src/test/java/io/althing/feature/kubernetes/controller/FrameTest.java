@@ -21,7 +21,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -32,7 +31,7 @@ class FrameTest {
 
     @Test
     void aKeyThatIsAddedWhileItRunsRunsOnceMore() {
-        var work = new KeyedWork(_ -> "", _ -> false);
+        var work = new KeyedWork(_ -> "");
         work.add(KEY);
         assertThat(work.take(0)).isEqualTo(KEY);
         work.add(KEY);
@@ -46,7 +45,7 @@ class FrameTest {
 
     @Test
     void theDelayAfterFailuresDoublesUpToHalfAMinute() {
-        var work = new KeyedWork(_ -> "", _ -> false);
+        var work = new KeyedWork(_ -> "");
         work.add(KEY);
         List<Long> delays = new ArrayList<>();
         for (long now = 0; delays.size() < 80; now = work.dueMillis()) {
@@ -59,7 +58,7 @@ class FrameTest {
 
     @Test
     void anExpensiveFailureIsRetriedLateUnlessTheObjectChanges() {
-        var work = new KeyedWork(_ -> "", _ -> false);
+        var work = new KeyedWork(_ -> "");
         work.add(KEY);
         assertThat(work.take(0)).isEqualTo(KEY);
         work.end(KEY, true, 0);
@@ -71,7 +70,7 @@ class FrameTest {
 
     @Test
     void aRestingKeyWaitsEvenIfItChangesAndDelaysNoOther() {
-        var work = new KeyedWork(_ -> "", _ -> false);
+        var work = new KeyedWork(_ -> "");
         var other = PODS.key("shop", "other");
         work.add(KEY);
         assertThat(work.take(0)).isEqualTo(KEY);
@@ -97,7 +96,7 @@ class FrameTest {
         var all =
                 IntStream.range(0, 100).mapToObj(i -> PODS.key("shop", "p" + i)).toList();
         var open = new TreeSet<>(all);
-        var work = new KeyedWork(_ -> "", _ -> false);
+        var work = new KeyedWork(_ -> "");
         work.limit(4, () -> List.copyOf(open).stream());
         all.forEach(work::add);
         var failedOnce = new HashSet<ObjectKey>();
@@ -116,7 +115,7 @@ class FrameTest {
 
     @Test
     void aFullQueueKeepsTheDelaysThatEndFirst() {
-        var work = new KeyedWork(_ -> "", _ -> false);
+        var work = new KeyedWork(_ -> "");
         work.limit(4, Stream::empty);
         IntStream.range(0, 10).forEach(i -> work.addAt(PODS.key("shop", "p" + i), 1_000_000));
         work.addAt(KEY, 5);
@@ -194,7 +193,7 @@ class FrameTest {
 
     @Test
     void aTeamThatFillsTheQueueDelaysNoKeyOfAnother() {
-        var work = new KeyedWork(namespace -> namespace, _ -> false);
+        var work = new KeyedWork(namespace -> namespace);
         work.limit(64, Stream::empty);
         var late = PODS.key("bank", "late");
         work.addAt(late, 9);
@@ -212,7 +211,7 @@ class FrameTest {
         var all = Stream.of("auction", "bank")
                 .flatMap(team -> IntStream.range(0, 1_000).mapToObj(i -> PODS.key(team, "p" + i)))
                 .toList();
-        var work = new KeyedWork(namespace -> namespace, _ -> false);
+        var work = new KeyedWork(namespace -> namespace);
         work.limit(64, all::stream);
         for (int sweep = 0; sweep < 2; sweep++) {
             work.sweepAgain();
@@ -230,7 +229,7 @@ class FrameTest {
     @Test
     void aSweepFindsTheRemainingKeysOfADeletedTeam() {
         var teams = new HashSet<>(List.of("shop"));
-        var work = new KeyedWork(namespace -> teams.contains(namespace) ? namespace : "", _ -> false);
+        var work = new KeyedWork(namespace -> teams.contains(namespace) ? namespace : "");
         work.limit(64, () -> IntStream.range(0, 100).mapToObj(i -> PODS.key("shop", "p" + i)));
         work.sweepAgain();
         var done = new HashSet<ObjectKey>();
@@ -245,9 +244,9 @@ class FrameTest {
     }
 
     @Test
-    void aPausedNamespaceTakesNoSlotsAndKeepsItsOrder() {
-        Set<String> paused = new HashSet<>(Set.of("busy"));
-        var work = new KeyedWork(_ -> "", paused::contains);
+    void aPausedTeamTakesNoSlotsAndKeepsItsOrder() {
+        var work = new KeyedWork(namespace -> namespace);
+        work.pauseWhile("busy"::equals);
         for (int i = 0; i < 20; i++) {
             work.add(new ObjectKey("", "pods", "busy", "pod" + i));
         }
@@ -257,7 +256,7 @@ class FrameTest {
         assertThat(work.take(0)).isNull();
         assertThat(work.dueMillis()).isEqualTo(Long.MAX_VALUE);
 
-        paused.clear();
+        work.pauseWhile(_ -> false);
         assertThat(work.take(0)).isEqualTo(new ObjectKey("", "pods", "busy", "pod0"));
     }
 }

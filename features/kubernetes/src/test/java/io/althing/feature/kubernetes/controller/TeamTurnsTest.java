@@ -16,7 +16,9 @@ import io.althing.feature.kubernetes.state.ObjectState;
 import io.althing.feature.kubernetes.state.ObjectTables;
 import io.althing.platform.CompetingTeams;
 import io.althing.platform.controller.Controller;
+import io.althing.platform.controller.ControllerContext;
 import io.althing.platform.controller.ControllerSpec;
+import io.althing.platform.controller.OwnerThrottle;
 import io.althing.platform.state.Slice;
 import io.althing.store.auth.Caller;
 import io.althing.store.module.KeyspaceView;
@@ -24,11 +26,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs the real controllers for two teams, and counts how much they do for one team while the
 /// other team waits.
@@ -54,7 +59,7 @@ class TeamTurnsTest {
         for (int i = 0; i < 20; i++) {
             deploy("shop", "web" + i, 1_000_000);
         }
-        startControllers();
+        startControllers(_ -> {});
         await(keys -> pods("shop").count(keys) >= 100);
 
         long deployed = Metadata.revision(deploy("bank", "web", 1));
@@ -69,6 +74,29 @@ class TeamTurnsTest {
                         .count())
                 .as("the pods that shop got in the meantime")
                 .isLessThan(400);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void workloadsAndReportsOfUnfitPodsWaitForTheEndOfAPause(boolean isWorkload) {
+        CompetingTeams.addTo(solo.context.member());
+        api.create(ApiResource.NAMESPACES, ApiResource.NAMESPACES.newObject("", "shop"), OPTIONS)
+                .join();
+        ObjectNode deployment = deploy("shop", "web", isWorkload ? 1 : 0);
+        if (!isWorkload) {
+            ObjectNode pod =
+                    ApiResource.PODS.newObject("shop", "alone").set("spec", deployment.at("/spec/template/spec"));
+            api.create(ApiResource.PODS, pod, OPTIONS).join();
+        }
+        long beganNanos = System.nanoTime();
+        startControllers(
+                context -> context.throttle().charge("shop", context.nanoTime() - TimeUnit.MINUTES.toNanos(1)));
+
+        await(keys -> pods("shop").scan(keys).anyMatch(pod -> isWorkload || pod.version() > 1));
+
+        // A slow machine cannot break a lower bound.
+        assertThat(Duration.ofNanos(System.nanoTime() - beganNanos).toMillis())
+                .isGreaterThanOrEqualTo(OwnerThrottle.PAUSE_MILLIS);
     }
 
     private static Slice<?, ?> pods(String namespace) {
@@ -88,15 +116,15 @@ class TeamTurnsTest {
         return api.create(ApiResource.DEPLOYMENTS, deployment, OPTIONS).join().object();
     }
 
-    private void startControllers() {
+    private void startControllers(Consumer<ControllerContext> atStart) {
         var specs = List.of(DeploymentReconciler.SPEC, ReplicaSetReconciler.SPEC, PodScheduler.SPEC);
         solo.context.provide(ReconcilerMetrics.class, new ReconcilerMetrics());
         solo.context.provide(
                 ControllerSettings.class, new ControllerSettings(ControllerSettings.parse("all"), Duration.ofHours(1)));
-        var group = new ControllerSpec(
-                "reconcilers",
-                ControllerSpec.Placement.LEADER_PROPOSING,
-                context -> new ReconcilerGroup(context, solo.service.forController(context), specs));
+        var group = new ControllerSpec("reconcilers", ControllerSpec.Placement.LEADER_PROPOSING, context -> {
+            atStart.accept(context);
+            return new ReconcilerGroup(context, solo.service.forController(context), specs);
+        });
         solo.context.controllers().start("test", List.of(group));
     }
 

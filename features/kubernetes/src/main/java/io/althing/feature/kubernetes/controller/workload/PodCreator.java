@@ -84,20 +84,22 @@ public final class PodCreator {
         return Owners.adopt(pod, owner);
     }
 
-    /// Names and creates pods, and records events about their owner. Then it calls [#rest]. If
-    /// the namespace is paused meanwhile, the first pods cause a later reconcile, which creates the others.
+    /// Names and creates pods, and records events about their owner. Then it calls [#rest].
     public CompletableFuture<?> create(JsonNode owner, List<ObjectNode> pods) {
-        CompletableFuture<?> last = completedFuture(null);
-        for (int from = 0; from < pods.size(); from = 2 * from + 1) {
-            List<ObjectNode> batch = pods.subList(from, Math.min(pods.size(), 2 * from + 1));
-            boolean isFirst = from == 0;
-            last = last.thenCompose(_ -> !isFirst
-                            && context.platform().throttle().isPaused(Metadata.namespace(owner))
-                    ? completedFuture(null)
-                    : CompletableFuture.allOf(
-                            batch.stream().map(pod -> createOne(owner, pod)).toArray(CompletableFuture<?>[]::new)));
+        return createFrom(0, owner, pods).thenAccept(created -> rest(owner, created));
+    }
+
+    /// Returns the number of created pods. It stops early if the team is paused. The pods of the first
+    /// batch then cause a later reconcile, which creates the others.
+    private CompletableFuture<Integer> createFrom(int from, JsonNode owner, List<ObjectNode> pods) {
+        String team = context.platform().ownerOf(Metadata.namespace(owner));
+        if (from == pods.size() || from > 0 && context.platform().throttle().isPaused(team)) {
+            return completedFuture(from);
         }
-        return last.thenRun(() -> rest(owner, pods.size()));
+        int to = Math.min(pods.size(), 2 * from + 1);
+        var batch = pods.subList(from, to).stream().map(pod -> createOne(owner, pod));
+        return CompletableFuture.allOf(batch.toArray(CompletableFuture<?>[]::new))
+                .thenCompose(_ -> createFrom(to, owner, pods));
     }
 
     /// Delays the next reconcile of an owner with many pods, because one small request can ask for
