@@ -50,6 +50,15 @@ public final class RoundRobinQueue<T> {
         return byOwner.firstEntry().getValue().getFirst();
     }
 
+    /// Works like [#next()], but passes over the paused owners. Returns null if no other owner waits.
+    public @Nullable T next(Predicate<String> isPaused) {
+        return byOwner.entrySet().stream()
+                .filter(own -> !isPaused.test(own.getKey()))
+                .map(own -> own.getValue().getFirst())
+                .findFirst()
+                .orElse(null);
+    }
+
     /// Returns the owner whose item may start next, or null if none may. That is the waiting owner
     /// with the fewest running items, so busy owners end up with equal numbers of slots.
     public @Nullable String nextOwner(FairSlots running) {

@@ -101,7 +101,11 @@ public final class ReconcilerGroup implements Controller, ObjectFeed.Listener {
             KeyedWork work = each.context.work;
             for (int i = 0; i < STARTS_MAX && work.take(dateMillis) instanceof ObjectKey key; i++) {
                 each.counts.reconciles.increment();
+                long beganNanos = platform.nanoTime();
                 var result = completedFuture(key).thenCompose(_ -> reconcile(each, key));
+                if (THROTTLED.contains(each.name)) {
+                    platform.throttle().charge(platform.ownerOf(key.namespace()), beganNanos);
+                }
                 var _ = result.whenCompleteAsync((_, failure) -> ended(each, key, failure), platform);
                 if (!result.isDone()) {
                     // Its first write runs before the next pass, and may pause its owner.

@@ -55,6 +55,7 @@ public final class PodScheduler implements ObjectReconciler {
         // Each queued pod can have a key in the work queue, so leave space there.
         int podsMax = context.platform().provided(ControllerSettings.class).queueKeysMax() / 2;
         queue = new SchedulingQueue(context.stored(), this::namespace, context.platform()::ownerOf, podsMax);
+        queue.pauseWhile(context.platform().throttle()::isPaused);
         context.limitQueue(() -> {
             queue.sweepAgain();
             return Stream.concat(Stream.of(DECISIONS), queue.decided().stream());
@@ -99,6 +100,8 @@ public final class PodScheduler implements ObjectReconciler {
             context.enqueue(DECISIONS);
         } else if (queue.canRetryHelp()) {
             context.enqueueAfter(DECISIONS, Math.max(0, nextRetryMillis - context.nowMillis()));
+        } else if (queue.hasOnlyPaused()) {
+            context.enqueueAfter(DECISIONS, RETRY_INTERVAL_MILLIS);
         }
     }
 
@@ -137,7 +140,9 @@ public final class PodScheduler implements ObjectReconciler {
         }
         boolean isPrepared = queue.prepare();
         for (int i = 0; i < DECISIONS_PER_TURN && isPrepared && queue.hasWaiting(); i++) {
+            long beganNanos = context.platform().nanoTime();
             if (queue.decideNext() instanceof ObjectKey key) {
+                context.platform().throttle().charge(context.platform().ownerOf(key.namespace()), beganNanos);
                 context.enqueue(key);
             }
         }

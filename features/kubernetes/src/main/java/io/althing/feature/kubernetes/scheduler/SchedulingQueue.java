@@ -20,10 +20,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +61,7 @@ final class SchedulingQueue {
     private final NavigableSet<Entry> explained = new TreeSet<>(ORDER);
 
     private final FairSweep sweep;
+    private Predicate<String> isPaused = _ -> false;
     private boolean hasDroppedUnfit;
     private boolean canRetryHelp;
     private boolean hasUnfitThatNeedPods;
@@ -257,15 +260,24 @@ final class SchedulingQueue {
         hasUnfitThatNeedPods = false;
     }
 
+    /// Makes no decisions for an owner while that owner is paused.
+    void pauseWhile(Predicate<String> isOwnerPaused) {
+        isPaused = isOwnerPaused;
+    }
+
+    boolean hasOnlyPaused() {
+        return waiting.size() > 0 && !hasWaiting();
+    }
+
     boolean hasWaiting() {
-        return waiting.size() > 0;
+        return waiting.next(isPaused) != null;
     }
 
     /// Makes the decision for the first waiting pod, and returns the pod's key. Returns null if
     /// that pod has meanwhile left the queue.
     @Nullable
     ObjectKey decideNext() {
-        Entry entry = waiting.next();
+        Entry entry = Objects.requireNonNull(waiting.next(isPaused));
         ObjectNode pod = refresh(entry.key);
         if (pod == null || !entry.equals(unbound.get(entry.key))) {
             return null;
