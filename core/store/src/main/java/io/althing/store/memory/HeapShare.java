@@ -23,7 +23,7 @@ public enum HeapShare {
     RESIDENT(null, 18),
     /// The leases of clients and the timers of features.
     LEASES(RESIDENT, 18),
-    /// The watches of etcd's and ZooKeeper's clients.
+    /// The watches, subscriptions, lock queues and sessions that protocols keep for their clients.
     WATCHES(RESIDENT, 18),
     /// The Kubernetes objects that a member keeps parsed, such as roles and nodes.
     KUBERNETES_OBJECTS(RESIDENT, 18),

@@ -37,7 +37,7 @@ final class NacosProtocol implements Protocol {
         this.requestBytesMax = context.options().requestBytesMax();
         var configs = new NacosConfigs(new ConfigAccess(context), SentReleases.of(context), organisation);
         var authenticator = new NacosAuthenticator(context);
-        this.configRequests = new ConfigRequests(configs, context.watchExecutor());
+        this.configRequests = new ConfigRequests(context, configs);
         this.namingRequests = new NamingRequests(context, clock);
         this.connections = new Connections(context.member().status().name(), context.timers());
         List<RequestHandler<?, ?>> handlers = new ArrayList<>(configRequests.handlers());

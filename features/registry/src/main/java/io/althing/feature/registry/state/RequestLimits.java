@@ -14,7 +14,7 @@ import io.althing.store.data.Limit;
 
 /// Rejects operations whose names, numbers or sizes are not valid. All members must reject the same
 /// operations, so change a limit only together with a new feature level.
-final class RequestLimits {
+public final class RequestLimits {
     @Limit(of = "name of a node, service, instance or check", per = Limit.Per.REQUEST, unit = Limit.Unit.CHARACTERS)
     private static final int NAME_LENGTH_MAX = 512;
 
@@ -101,12 +101,15 @@ final class RequestLimits {
         checkName(id.name());
     }
 
+    /// Returns whether a text is valid as the name of a node, service, instance or check.
+    public static boolean isName(String name) {
+        return !name.isEmpty()
+                && name.length() <= NAME_LENGTH_MAX
+                && name.chars().noneMatch(Character::isISOControl);
+    }
+
     private static void checkName(String name) {
-        require(
-                !name.isEmpty()
-                        && name.length() <= NAME_LENGTH_MAX
-                        && name.chars().noneMatch(Character::isISOControl),
-                name);
+        require(isName(name), name);
     }
 
     private static void checkRange(int number, int max, String name) {

@@ -11,6 +11,7 @@ import io.althing.protocol.nacos.connection.ChangeNotifier;
 import io.althing.protocol.nacos.connection.Connection;
 import io.althing.protocol.nacos.connection.RequestHandler.Call;
 import io.althing.protocol.nacos.connection.Subscriptions;
+import io.althing.store.memory.MemoryPool;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -21,11 +22,12 @@ import java.util.concurrent.Executor;
 final class ConfigListeners {
     private final NacosConfigs configs;
     private final Executor executor;
-    private final Subscriptions<NamespaceId> subscriptions = new Subscriptions<>();
+    private final Subscriptions<NamespaceId> subscriptions;
 
-    ConfigListeners(NacosConfigs configs, Executor executor) {
+    ConfigListeners(NacosConfigs configs, Executor executor, MemoryPool memory) {
         this.configs = configs;
         this.executor = executor;
+        this.subscriptions = new Subscriptions<>(memory);
     }
 
     /// Subscribes the client to the files of the request, or unsubscribes it.
@@ -78,11 +80,12 @@ final class ConfigListeners {
             ConfigListenContext file,
             Optional<NacosConfigFile> found) {
         Connection connection = call.connection();
-        subscriptions.add(connection, namespace, () -> {
+        String dataId = file.getDataId();
+        String group = file.getGroup();
+        String tenant = file.getTenant();
+        subscriptions.add(call, namespace, dataId + group + tenant, () -> {
             var notifier = new ChangeNotifier(
-                    connection,
-                    executor,
-                    () -> ConfigChangeNotifyRequest.build(file.getDataId(), file.getGroup(), file.getTenant()));
+                    connection, executor, () -> ConfigChangeNotifyRequest.build(dataId, group, tenant));
             long known = found.map(NacosConfigFile::revision).orElse(0L);
             // When the subscription ends, notify the client. It then listens again, which subscribes it anew if it
             // still has the permission.
@@ -90,7 +93,7 @@ final class ConfigListeners {
                 subscriptions.remove(connection, namespace);
                 notifier.changed();
             };
-            return configs.subscribe(call.caller(), namespace, client, known, notifier::changed, onEnd)::close;
+            return configs.subscribe(call.caller(), namespace, client, known, notifier::changed, onEnd);
         });
     }
 

@@ -12,17 +12,18 @@ import com.alibaba.nacos.api.config.remote.response.ConfigQueryResponse;
 import com.alibaba.nacos.api.config.remote.response.ConfigRemoveResponse;
 import com.alibaba.nacos.api.remote.request.Request;
 import io.althing.feature.config.state.model.ConfigClient;
+import io.althing.platform.ProtocolContext;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.protocol.nacos.connection.Connection;
 import io.althing.protocol.nacos.connection.RequestHandler;
 import io.althing.protocol.nacos.connection.RequestHandler.Call;
+import io.althing.store.memory.HeapShare;
 import java.net.URLEncoder;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /// Handles the gRPC requests of Nacos' `ConfigService`: query, publish, remove and listen.
@@ -38,10 +39,10 @@ public final class ConfigRequests {
     private final NacosConfigs configs;
     private final ConfigListeners listeners;
 
-    /// @param executor runs the callbacks that notify clients. These callbacks do not block
-    public ConfigRequests(NacosConfigs configs, Executor executor) {
+    public ConfigRequests(ProtocolContext context, NacosConfigs configs) {
         this.configs = configs;
-        this.listeners = new ConfigListeners(configs, executor);
+        this.listeners = new ConfigListeners(
+                configs, context.watchExecutor(), context.member().memory(HeapShare.WATCHES));
     }
 
     public List<RequestHandler<?, ?>> handlers() {

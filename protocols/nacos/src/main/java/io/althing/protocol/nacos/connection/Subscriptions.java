@@ -3,7 +3,10 @@ package io.althing.protocol.nacos.connection;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestException;
+import io.althing.platform.read.Subscription;
 import io.althing.store.data.Limit;
+import io.althing.store.memory.MemoryLease;
+import io.althing.store.memory.MemoryPool;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -19,24 +22,59 @@ public final class Subscriptions<K> {
     @Limit(of = "subscriptions of a connection", per = Limit.Per.CONNECTION)
     public static final int MAX = 10_000;
 
+    /// The estimated memory of a subscription, not counting its names.
+    private static final int SUBSCRIPTION_BYTES = 1_024;
+
+    /// A name is kept as text, in a permission, and in both ends of the watched range.
+    private static final int BYTES_PER_CHARACTER = 11;
+
+    private final MemoryPool pool;
+
     @GuardedBy("this")
     private final Map<Connection, Map<K, Runnable>> all = new HashMap<>();
 
+    public Subscriptions(MemoryPool pool) {
+        this.pool = pool;
+    }
+
     /// Starts a subscription, unless the connection already has one with this key.
     ///
-    /// @param begin starts the subscription and returns an action that cancels it
-    /// @throws RequestException if the connection already has [#MAX] subscriptions
-    public synchronized void add(Connection connection, K key, Supplier<Runnable> begin) {
-        Map<K, Runnable> known = all.get(connection);
-        if (known == null) {
-            all.put(connection, new HashMap<>(Map.of(key, begin.get())));
+    /// @param names the texts of the request that the subscription keeps. It must keep nothing else of the request
+    /// @param begin starts the subscription
+    /// @throws RequestException if the connection already has [#MAX] subscriptions, or if the pool is full
+    public synchronized void add(RequestHandler.Call<?> call, K key, String names, Supplier<Subscription> begin) {
+        Connection connection = call.connection();
+        Map<K, Runnable> known = all.getOrDefault(connection, new HashMap<>());
+        if (known.containsKey(key)) {
+            return;
+        } else if (known.size() >= MAX) {
+            throw tooMany();
+        }
+        MemoryLease memory = pool.open(call.caller());
+        try {
+            reserve(memory, SUBSCRIPTION_BYTES + (long) BYTES_PER_CHARACTER * names.length());
+            Subscription subscription = begin.get();
+            known.put(key, () -> {
+                subscription.close();
+                memory.close();
+            });
+        } catch (RuntimeException e) {
+            memory.close();
+            throw e;
+        }
+        if (all.putIfAbsent(connection, known) == null) {
             // This runs immediately if the connection has already ended.
             connection.onEnd(() -> end(connection));
-        } else if (!known.containsKey(key)) {
-            if (known.size() >= MAX) {
-                throw tooMany();
-            }
-            known.put(key, begin.get());
+        }
+    }
+
+    /// Reserves memory that a connection keeps after its request.
+    ///
+    /// @throws RequestException if the memory is not free
+    public static void reserve(MemoryLease memory, long bytes) {
+        if (!memory.tryReserve(bytes)) {
+            throw ErrorKind.RESOURCE_EXHAUSTED.because("this member has no memory for more subscriptions and"
+                    + " registrations: connect to another member, or ask an operator for a larger heap");
         }
     }
 

@@ -19,10 +19,12 @@ import com.alibaba.nacos.api.remote.response.ResponseCode;
 import io.althing.feature.registry.state.RegistryOperation;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.permission.RouteAccess;
+import io.althing.protocol.nacos.connection.Connection;
 import io.althing.protocol.nacos.connection.RequestHandler;
 import io.althing.protocol.nacos.connection.RequestHandler.Call;
 import io.althing.protocol.nacos.connection.Subscriptions;
 import io.althing.store.auth.Caller;
+import io.althing.store.memory.HeapShare;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
@@ -41,13 +43,14 @@ public final class NamingRequests implements AutoCloseable {
     private final ServiceReader reader;
     private final RegistryWrites writes;
     private final Registrations registrations;
-    private final Subscriptions<Followed> subscriptions = new Subscriptions<>();
+    private final Subscriptions<Followed> subscriptions;
 
     public NamingRequests(ProtocolContext context, InstantSource clock) {
         this.context = context;
         this.reader = new ServiceReader(context, clock);
         this.writes = new RegistryWrites(context);
         this.registrations = new Registrations(context, writes);
+        this.subscriptions = new Subscriptions<>(context.member().memory(HeapShare.WATCHES));
     }
 
     public List<RequestHandler<?, ?>> handlers() {
@@ -170,16 +173,18 @@ public final class NamingRequests implements AutoCloseable {
         ServiceId service = service(request);
         String clusters = Objects.requireNonNullElse(request.getClusters(), "");
         var key = new Followed(service, clusters);
+        Connection connection = call.connection();
+        Runnable remove = () -> subscriptions.remove(connection, key);
         if (!request.isSubscribe()) {
-            subscriptions.remove(call.connection(), key);
+            remove.run();
         }
         return reader.instances(call.caller(), service, clusters, false).thenApply(instances -> {
             if (request.isSubscribe()) {
-                Runnable remove = () -> subscriptions.remove(call.connection(), key);
                 subscriptions.add(
-                        call.connection(),
+                        call,
                         key,
-                        () -> reader.follow(call, service, clusters, context.watchExecutor(), remove)::close);
+                        service.registryName() + clusters,
+                        () -> reader.follow(call, service, clusters, context.watchExecutor(), remove));
             }
             return new SubscribeServiceResponse(ResponseCode.SUCCESS.getCode(), "success", instances);
         });

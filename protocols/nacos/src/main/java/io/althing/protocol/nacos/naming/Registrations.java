@@ -7,6 +7,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.feature.registry.state.RegistryOperation;
 import io.althing.feature.registry.state.RegistryRequest;
 import io.althing.feature.registry.state.RegistryView;
+import io.althing.feature.registry.state.RequestLimits;
 import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
@@ -20,6 +21,8 @@ import io.althing.protocol.nacos.connection.Subscriptions;
 import io.althing.store.auth.Caller;
 import io.althing.store.command.CommandResult.Failure;
 import io.althing.store.data.Limit;
+import io.althing.store.memory.HeapShare;
+import io.althing.store.memory.MemoryLease;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -33,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
@@ -56,8 +60,10 @@ final class Registrations implements AutoCloseable {
     /// A client that is silent for this long is probed. Healthy clients send something every 5 s.
     private static final Duration SILENCE_MAX = Duration.ofSeconds(15);
 
-    @Limit(of = "services that one connection of Nacos registers", per = Limit.Per.CONNECTION)
-    private static final int SERVICES_MAX = 50_000;
+    /// The estimated memory for a service of a connection, and for an instance without its names.
+    private static final int SERVICE_BYTES = 512;
+
+    private static final int INSTANCE_BYTES = 128;
 
     /// A failed change may have been applied, so its instances are remembered until the next change
     /// of the service succeeds. The end of the connection removes them too.
@@ -73,10 +79,6 @@ final class Registrations implements AutoCloseable {
     private final Member member;
     private final RegistryWrites writes;
     private final Map<Connection, Registrant> registrants = new ConcurrentHashMap<>();
-    /// Watches the permissions of registered clients. If a client loses the permission to register
-    /// its instances, its connection is reset, which removes the instances.
-    private final Subscriptions<ServiceId> guards = new Subscriptions<>();
-
     private final Future<?> renewals;
 
     Registrations(ProtocolContext context, RegistryWrites writes) {
@@ -93,12 +95,15 @@ final class Registrations implements AutoCloseable {
     /// @param ids the instances. Until the latest change has succeeded, this includes the instances
     ///     that it removes
     /// @param unconfirmed how many of the instances were added since the last successful change
-    private record Registered(long change, Set<InstanceId> ids, int unconfirmed) {
-        static final Registered NONE = new Registered(0, Set.of(), 0);
+    /// @param endGuard stops watching the client's permission to register the instances
+    private record Registered(long change, Set<InstanceId> ids, int unconfirmed, Runnable endGuard) {
+        static final Registered NONE = new Registered(0, Set.of(), 0, () -> {});
     }
 
     /// The lease and the instances of one connection. The object's lock guards its fields.
     private static final class Registrant {
+        private final MemoryLease memory;
+
         @GuardedBy("this")
         private final Map<ServiceId, Registered> services = new HashMap<>();
 
@@ -111,19 +116,23 @@ final class Registrations implements AutoCloseable {
         @GuardedBy("this")
         private @Nullable CompletableFuture<Long> lease;
 
+        Registrant(MemoryLease memory) {
+            this.memory = memory;
+        }
+
         /// Records the start of a change that replaces the connection's instances of a service.
         ///
         /// @param operations the list to which this method adds a removal for each instance that is
         ///     no longer wanted. A removal has no effect if another connection has since registered
         ///     the same address
+        /// @param guard starts to watch the client's permission, and returns an action that stops watching
         /// @return the sequence number of the change
         synchronized long begin(
-                ServiceId service, Set<InstanceId> wanted, long ownLease, List<RegistryOperation> operations) {
-            if (services.size() >= SERVICES_MAX && !services.containsKey(service)) {
-                // A failed change keeps its entry, because it may have been applied. So the quota is no bound.
-                throw ErrorKind.RESOURCE_EXHAUSTED.because(
-                        "a connection can register " + SERVICES_MAX + " services: use several connections");
-            }
+                ServiceId service,
+                Set<InstanceId> wanted,
+                long ownLease,
+                List<RegistryOperation> operations,
+                Supplier<Runnable> guard) {
             Set<InstanceId> all = ids();
             all.addAll(wanted);
             Registered old = services.getOrDefault(service, Registered.NONE);
@@ -132,9 +141,11 @@ final class Registrations implements AutoCloseable {
                     operations.add(new RegistryOperation.DeleteOwnInstance(before, ownLease));
                 }
             }
+            Subscriptions.reserve(memory, bytesOf(all) - bytesOf(old.ids()));
             int added = all.size() - old.ids().size();
             unconfirmed += added;
-            services.put(service, new Registered(++changes, all, old.unconfirmed() + added));
+            old.endGuard().run();
+            services.put(service, new Registered(++changes, all, old.unconfirmed() + added, guard.get()));
             return changes;
         }
 
@@ -143,11 +154,33 @@ final class Registrations implements AutoCloseable {
         /// should have removed.
         synchronized void succeeded(ServiceId service, Set<InstanceId> wanted, long change) {
             if (isLatest(service, change)) {
-                unconfirmed -= Objects.requireNonNull(services.remove(service)).unconfirmed();
-                if (!wanted.isEmpty()) {
-                    services.put(service, new Registered(change, wanted, 0));
+                Registered old = Objects.requireNonNull(services.remove(service));
+                unconfirmed -= old.unconfirmed();
+                memory.release(bytesOf(old.ids()) - bytesOf(wanted));
+                if (wanted.isEmpty()) {
+                    old.endGuard().run();
+                } else {
+                    services.put(service, new Registered(change, wanted, 0, old.endGuard()));
                 }
             }
+        }
+
+        private static long bytesOf(Set<InstanceId> ids) {
+            long bytes = ids.isEmpty() ? 0 : SERVICE_BYTES;
+            for (InstanceId id : ids) {
+                bytes += INSTANCE_BYTES + 4L * (id.node().length() + id.name().length());
+            }
+            return bytes;
+        }
+
+        /// Frees the memory and ends the guards. Later changes fail.
+        synchronized void close() {
+            memory.close();
+            services.values().forEach(each -> each.endGuard().run());
+        }
+
+        synchronized boolean has(ServiceId service) {
+            return services.containsKey(service);
         }
 
         synchronized boolean isLatest(ServiceId service, long change) {
@@ -172,7 +205,7 @@ final class Registrations implements AutoCloseable {
             throw new IllegalArgumentException("too large: a batch can have " + OPERATIONS_MAX + " instances");
         }
         Registrant known = registrants.get(connection);
-        if (known == null && instances.isEmpty()) {
+        if (instances.isEmpty() && (known == null || !known.has(service))) {
             return CompletableFuture.completedFuture(null);
         }
         // Check the permission first, so that no lease is granted to a client whose registration will be refused.
@@ -180,22 +213,12 @@ final class Registrations implements AutoCloseable {
         if (permission.check(member.store().authorizer(), caller) instanceof Failure failure) {
             return CompletableFuture.failedFuture(RequestErrors.of(failure));
         }
-        Registrant registrant = known == null ? begin(connection) : known;
+        Registrant registrant = known == null ? begin(connection, caller) : known;
+        // If the client loses the permission, the reset of its connection removes its instances.
+        Supplier<Runnable> guard = () -> context.revocations()
+                .guard(caller, permission, _ -> context.watchExecutor().execute(connection::reset));
         return lease(registrant, caller)
-                .thenCompose(lease -> replace(connection, registrant, lease, caller, service, instances))
-                .thenRun(() -> {
-                    guards.remove(connection, service);
-                    if (!instances.isEmpty()) {
-                        guards.add(
-                                connection,
-                                service,
-                                () -> context.revocations()
-                                        .guard(
-                                                caller,
-                                                permission,
-                                                _ -> context.watchExecutor().execute(connection::reset)));
-                    }
-                });
+                .thenCompose(lease -> replace(connection, registrant, lease, caller, service, instances, guard));
     }
 
     private CompletableFuture<Void> replace(
@@ -204,14 +227,21 @@ final class Registrations implements AutoCloseable {
             long lease,
             Caller caller,
             ServiceId service,
-            List<Instance> instances) {
+            List<Instance> instances,
+            Supplier<Runnable> guard) {
         Set<InstanceId> ids = ids();
         List<RegistryOperation> operations = new ArrayList<>();
         for (Instance instance : instances) {
-            ids.add(Instances.id(service, instance));
+            InstanceId id = Instances.id(service, instance);
+            // The registry would also refuse the removal of an invalid id, and with it every later change.
+            if (!RequestLimits.isName(id.node()) || !RequestLimits.isName(id.name())) {
+                throw new IllegalArgumentException("the service's name or the address is not valid: names have 1 to"
+                        + " 512 characters, and no control characters");
+            }
+            ids.add(id);
             operations.add(Instances.put(service, instance, lease));
         }
-        long change = registrant.begin(service, ids, lease, operations);
+        long change = registrant.begin(service, ids, lease, operations, guard);
         if (registrant.isOverfull()) {
             connection.reset();
             throw ErrorKind.RESOURCE_EXHAUSTED.because(
@@ -236,8 +266,8 @@ final class Registrations implements AutoCloseable {
         return new TreeSet<>(Comparator.comparing(InstanceId::node).thenComparing(InstanceId::name));
     }
 
-    private Registrant begin(Connection connection) {
-        var registrant = new Registrant();
+    private Registrant begin(Connection connection, Caller caller) {
+        var registrant = new Registrant(member.memory(HeapShare.WATCHES).open(caller));
         Registrant other = registrants.putIfAbsent(connection, registrant);
         if (other != null) {
             return other;
@@ -289,8 +319,9 @@ final class Registrations implements AutoCloseable {
     }
 
     private void end(Connection connection) {
-        Registrant registrant = registrants.remove(connection);
-        if (registrant == null || registrant.grantedLease() == null) {
+        Registrant registrant = Objects.requireNonNull(registrants.remove(connection));
+        registrant.close();
+        if (registrant.grantedLease() == null) {
             // A lease that is still being granted will expire by itself.
             return;
         }

@@ -16,6 +16,7 @@ import io.althing.platform.read.ReadPermission;
 import io.althing.platform.read.StateAccess;
 import io.althing.platform.read.Subscription;
 import io.althing.protocol.nacos.connection.ChangeNotifier;
+import io.althing.protocol.nacos.connection.Connection;
 import io.althing.protocol.nacos.connection.RequestHandler.Call;
 import io.althing.store.auth.Caller;
 import io.althing.store.module.KeyspaceView;
@@ -70,7 +71,9 @@ final class ServiceReader {
     /// @param onEnd runs if the caller loses the permission, or the member stops
     Subscription follow(Call<?> call, ServiceId service, String clusters, Executor executor, Runnable onEnd) {
         access.requireWatch(call.caller());
-        var notifier = new ChangeNotifier(call.connection(), executor, () -> {
+        // The callbacks must not refer to the call, because no pool counts its request after the response.
+        Connection connection = call.connection();
+        var notifier = new ChangeNotifier(connection, executor, () -> {
             ServiceInfo info = access.readNow(keys -> read(new RegistryView(keys), service, clusters, false));
             var request = NotifySubscriberRequest.buildNotifySubscriberRequest(info);
             request.setNamespace(service.namespace());
@@ -89,7 +92,7 @@ final class ServiceReader {
                     onEnd.run();
                     if (error.kind() == ErrorKind.UNAUTHENTICATED) {
                         // After a new password, the client would keep its last list unless it has to reconnect.
-                        executor.execute(call.connection()::reset);
+                        executor.execute(connection::reset);
                     }
                 });
         notifier.changed();

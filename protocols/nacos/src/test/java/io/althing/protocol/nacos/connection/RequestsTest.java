@@ -2,6 +2,7 @@ package io.althing.protocol.nacos.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Named.named;
 
 import com.alibaba.nacos.api.config.remote.request.ConfigBatchListenRequest;
 import com.alibaba.nacos.api.config.remote.response.ConfigChangeBatchListenResponse;
@@ -11,6 +12,7 @@ import com.alibaba.nacos.api.naming.remote.NamingRemoteConstants;
 import com.alibaba.nacos.api.naming.remote.request.BatchInstanceRequest;
 import com.alibaba.nacos.api.naming.remote.request.InstanceRequest;
 import com.alibaba.nacos.api.naming.remote.request.ServiceListRequest;
+import com.alibaba.nacos.api.naming.remote.request.SubscribeServiceRequest;
 import com.alibaba.nacos.api.naming.remote.response.ServiceListResponse;
 import com.alibaba.nacos.api.remote.request.Request;
 import com.alibaba.nacos.api.remote.response.Response;
@@ -38,7 +40,10 @@ import io.althing.store.auth.RangePermission;
 import io.althing.store.command.AuthChange;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
+import io.althing.store.memory.HeapShare;
+import io.althing.store.memory.MemoryPool;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -46,9 +51,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// Requests that Nacos' Java clients send seldom, or only in trouble.
 class RequestsTest {
@@ -58,6 +68,7 @@ class RequestsTest {
     private final ProtocolContext context = new ProtocolContext(member, TestOptions.DEFAULT);
     private final ConfigAccess access = new ConfigAccess(context);
     private final NacosConfigs configs = new NacosConfigs(access, SentReleases.of(context), "default");
+    private final ConfigRequests configRequests = new ConfigRequests(context, configs);
     private final NamingRequests naming = new NamingRequests(context, InstantSource.system());
     private final Connection connection = new Connection("1", CertificateUser.NONE, context.timers());
 
@@ -77,14 +88,19 @@ class RequestsTest {
         return send(connection, handlers, caller, request);
     }
 
+    private static Response send(
+            Connection connection, List<RequestHandler<?, ?>> handlers, Caller caller, Request request)
+            throws Exception {
+        var handler = handler(handlers, request.getClass());
+        return await(handler.respond().apply(new RequestHandler.Call<>(connection, caller, request)));
+    }
+
     @SuppressWarnings("unchecked") // the handler of this type
-    private static <Q extends Request> Response send(
-            Connection connection, List<RequestHandler<?, ?>> handlers, Caller caller, Q request) throws Exception {
-        var handler = (RequestHandler<Q, ?>) handlers.stream()
-                .filter(each -> each.type().equals(request.getClass()))
+    private static RequestHandler<Request, ?> handler(List<RequestHandler<?, ?>> handlers, Class<?> type) {
+        return (RequestHandler<Request, ?>) handlers.stream()
+                .filter(each -> each.type().equals(type))
                 .findFirst()
                 .orElseThrow();
-        return await(handler.respond().apply(new RequestHandler.Call<>(connection, caller, request)));
     }
 
     private Response sendInstance(String type, Instance instance) throws Exception {
@@ -144,10 +160,9 @@ class RequestsTest {
         for (int i = 0; i <= Subscriptions.MAX; i++) {
             request.addConfigListenContext("a", "x" + i, "", "");
         }
-        var requests = new ConfigRequests(configs, context.watchExecutor());
-        assertThatThrownBy(() -> send(requests.handlers(), ROOT, request))
+        assertThatThrownBy(() -> send(configRequests.handlers(), ROOT, request))
                 .satisfies(error -> assertThat(NacosError.of(error).code()).isEqualTo(NacosException.OVER_THRESHOLD));
-        assertThat(requests.listenerCount()).isZero();
+        assertThat(configRequests.listenerCount()).isZero();
     }
 
     @Test
@@ -170,15 +185,14 @@ class RequestsTest {
         var request = new ConfigBatchListenRequest();
         request.addConfigListenContext("b", "x", "", "");
         request.addConfigListenContext("a", "x", "", "");
-        var requests = new ConfigRequests(configs, context.watchExecutor());
-        var response = (ConfigChangeBatchListenResponse) send(requests.handlers(), Caller.of("ann"), request);
+        var response = (ConfigChangeBatchListenResponse) send(configRequests.handlers(), Caller.of("ann"), request);
         assertThat(response.getChangedConfigs()).hasSize(1);
         assertThat(response.getChangedConfigs().getFirst().getGroup()).isEqualTo("a");
-        assertThat(requests.listenerCount()).isEqualTo(1);
+        assertThat(configRequests.listenerCount()).isEqualTo(1);
 
         member.write(new AuthChange.RevokeRole("ann", "reader").onBehalfOf(ROOT), _ -> {});
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (requests.listenerCount() > 0) {
+        while (configRequests.listenerCount() > 0) {
             assertThat(System.nanoTime()).isLessThan(end);
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
         }
@@ -227,6 +241,10 @@ class RequestsTest {
     }
 
     private void sendBatch(Connection from, int firstPort, int count) throws Exception {
+        send(from, naming.handlers(), ROOT, batch("web", firstPort, count));
+    }
+
+    private static Request batch(String service, int firstPort, int count) {
         List<Instance> batch = IntStream.range(firstPort, firstPort + count)
                 .mapToObj(port -> {
                     var instance = instance();
@@ -235,7 +253,7 @@ class RequestsTest {
                 })
                 .toList();
         String type = NamingRemoteConstants.BATCH_REGISTER_INSTANCE;
-        send(from, naming.handlers(), ROOT, new BatchInstanceRequest("", "web", "DEFAULT_GROUP", type, batch));
+        return new BatchInstanceRequest("", service, "DEFAULT_GROUP", type, batch);
     }
 
     @Test
@@ -278,5 +296,83 @@ class RequestsTest {
         assertThat(ended).isNotDone();
         assertThatThrownBy(() -> sendBatch(connection, 30_000, 1)).hasMessageContaining("connect again");
         assertThat(ended).isDone();
+    }
+
+    @Test
+    void anInvalidAddressDoesNotBlockLaterChanges() throws Exception {
+        var invalid = instance();
+        invalid.setIp("x".repeat(513));
+        assertThatThrownBy(() -> sendInstance(NamingRemoteConstants.REGISTER_INSTANCE, invalid))
+                .hasMessageContaining("512 characters");
+        sendInstance(NamingRemoteConstants.REGISTER_INSTANCE, instance());
+        assertThat(instances()).hasSize(1);
+    }
+
+    @Test
+    void aConnectionCanRegisterMoreServicesThanItCanFollow() throws Exception {
+        var handler = handler(naming.handlers(), InstanceRequest.class);
+        List<CompletableFuture<?>> running = new ArrayList<>();
+        for (int i = 0; i <= Subscriptions.MAX; i++) {
+            var request = new InstanceRequest("", "web" + i, "", NamingRemoteConstants.REGISTER_INSTANCE, instance());
+            running.add(handler.respond().apply(new RequestHandler.Call<>(connection, ROOT, request)));
+            if (i % 500 == 0) {
+                await(CompletableFuture.allOf(running.toArray(CompletableFuture<?>[]::new)));
+                running.clear();
+            }
+        }
+        assertThat(await(new Naming(context, InstantSource.system())
+                                .instances(ROOT, ServiceId.of("", "", "web" + Subscriptions.MAX), "", false))
+                        .getHosts())
+                .hasSize(1);
+    }
+
+    /// The requests that leave something in the member's memory, each with a large part that the
+    /// registry or the configuration would not store.
+    static Stream<Named<IntFunction<Request>>> keptRequests() {
+        String large = " ".repeat(100_000);
+        return Stream.of(
+                named("a subscription with many clusters", i -> {
+                    return new SubscribeServiceRequest("", "", "web" + i, "a," + large, true);
+                }),
+                named("a subscription to a long name", i -> new SubscribeServiceRequest("", "", i + large, "", true)),
+                named("a listener with a padded tenant", i -> {
+                    var request = new ConfigBatchListenRequest();
+                    request.addConfigListenContext("a", "x" + i, "shop" + large, "");
+                    return request;
+                }),
+                named("a batch that another connection can take over", i -> batch("web" + i, 1, 1_000)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("keptRequests")
+    void whatAConnectionKeepsIsLimitedByItsSizeAndIsFreedAtItsEnd(IntFunction<Request> requests) {
+        MemoryPool pool = member.memory(HeapShare.WATCHES).limit(4 << 20, Long.MAX_VALUE);
+        List<RequestHandler<?, ?>> handlers = new ArrayList<>(naming.handlers());
+        handlers.addAll(configRequests.handlers());
+
+        assertThatThrownBy(() -> {
+                    for (int i = 0; i < 40; i++) {
+                        send(handlers, ROOT, requests.apply(i));
+                    }
+                })
+                .cause()
+                .satisfies(error -> assertThat(NacosError.of(error).code()).isEqualTo(NacosException.OVER_THRESHOLD));
+        assertThat(pool.heldBytes()).isPositive();
+        connection.end();
+        assertThat(pool.heldBytes()).isZero();
+    }
+
+    @Test
+    void aClientCanDeregisterAndUnsubscribeWhileTheMemoryIsFull() throws Exception {
+        sendBatch(connection, 1, 10);
+        send(naming.handlers(), ROOT, new SubscribeServiceRequest("", "", "web", "", true));
+        MemoryPool pool = member.memory(HeapShare.WATCHES).limit(1, 1);
+
+        sendInstance(NamingRemoteConstants.DE_REGISTER_INSTANCE, instance());
+        sendInstance(NamingRemoteConstants.DE_REGISTER_INSTANCE, instance());
+        send(naming.handlers(), ROOT, new SubscribeServiceRequest("", "", "web", "", false));
+
+        assertThat(instances()).isEmpty();
+        assertThat(pool.heldBytes()).isZero();
     }
 }
