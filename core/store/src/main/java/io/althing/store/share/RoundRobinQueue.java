@@ -45,12 +45,7 @@ public final class RoundRobinQueue<T> {
         return FairShares.isReached(max, size, owner.equals(FairShares.NO_OWNER) ? 0 : countOf(owner));
     }
 
-    /// Returns the next item without removing it. The queue must not be empty.
-    public T next() {
-        return byOwner.firstEntry().getValue().getFirst();
-    }
-
-    /// Works like [#next()], but passes over the paused owners. Returns null if no other owner waits.
+    /// Returns the next item of an owner who is not paused, without removing it. Returns null if there is none.
     public @Nullable T next(Predicate<String> isPaused) {
         return byOwner.entrySet().stream()
                 .filter(own -> !isPaused.test(own.getKey()))

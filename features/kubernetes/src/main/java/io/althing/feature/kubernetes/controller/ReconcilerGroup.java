@@ -15,7 +15,6 @@ import io.althing.platform.scope.WorkCancelledException;
 import io.althing.store.memory.HeapShare;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -33,12 +32,11 @@ public final class ReconcilerGroup implements Controller, ObjectFeed.Listener {
     /// grown to a few seconds.
     private static final int LOGGED_FAILURE = 10;
 
-    /// These turn small requests into much work, so they wait while a team is paused. The others finish
-    /// that work, and keep endpoints and evictions up to date.
-    private static final Set<String> THROTTLED = Set.of("deployment", "replicaset", "statefulset", "daemonset", "job");
-
     private record Running(
-            String name, ReconcilerContext context, ObjectReconciler reconciler, ReconcilerMetrics.Counts counts) {}
+            ReconcilerSpec spec,
+            ReconcilerContext context,
+            ObjectReconciler reconciler,
+            ReconcilerMetrics.Counts counts) {}
 
     private final ControllerContext platform;
     private final ReconcilerMetrics metrics;
@@ -64,10 +62,10 @@ public final class ReconcilerGroup implements Controller, ObjectFeed.Listener {
         var events = new EventRecorder(api, platform, metrics);
         for (ReconcilerSpec spec : specs) {
             var context = new ReconcilerContext(spec.name(), platform, stored, writes, events);
-            if (THROTTLED.contains(spec.name())) {
+            if (spec.isPausable()) {
                 context.work.pauseWhile(platform.throttle()::isPaused);
             }
-            running.add(new Running(spec.name(), context, spec.create().apply(context), metrics.of(spec.name())));
+            running.add(new Running(spec, context, spec.create().apply(context), metrics.of(spec.name())));
         }
         new ObjectFeed(platform, cache, writes, this).start();
     }
@@ -103,7 +101,7 @@ public final class ReconcilerGroup implements Controller, ObjectFeed.Listener {
                 each.counts.reconciles.increment();
                 long beganNanos = platform.nanoTime();
                 var result = completedFuture(key).thenCompose(_ -> reconcile(each, key));
-                if (THROTTLED.contains(each.name)) {
+                if (each.spec.isPausable()) {
                     platform.throttle().charge(platform.ownerOf(key.namespace()), beganNanos);
                 }
                 var _ = result.whenCompleteAsync((_, failure) -> ended(each, key, failure), platform);
@@ -122,7 +120,7 @@ public final class ReconcilerGroup implements Controller, ObjectFeed.Listener {
     private CompletionStage<?> reconcile(Running each, ObjectKey key) {
         String kind = key.group().isEmpty() ? key.plural() : key.plural() + "." + key.group();
         return platform.workOn(
-                String.join("/", each.name, kind, key.namespace(), key.name()),
+                String.join("/", each.spec.name(), kind, key.namespace(), key.name()),
                 each.context.stored().revision(key),
                 () -> each.reconciler.reconcile(key));
     }
@@ -157,7 +155,7 @@ public final class ReconcilerGroup implements Controller, ObjectFeed.Listener {
             LOG.log(
                     System.Logger.Level.WARNING,
                     "event=reconcile_failed controller={0} object={1} times={2} reason=\"{3}\"",
-                    each.name,
+                    each.spec.name(),
                     key.plural() + "/" + key.namespace() + "/" + key.name(),
                     failures,
                     cause.getMessage());

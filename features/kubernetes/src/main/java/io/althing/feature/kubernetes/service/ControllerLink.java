@@ -20,7 +20,9 @@ record ControllerLink(ControllerContext context) implements StoreLink {
             task.run();
             context.throttle().charge(context.ownerOf(namespace), beganNanos);
         });
-        return CompletableFuture.supplyAsync(request, charged).thenCompose(result -> result);
+        // An object without a namespace, such as the volume for a claim, can be the work of any team.
+        return CompletableFuture.supplyAsync(request, namespace.isEmpty() ? this : charged)
+                .thenCompose(result -> result);
     }
 
     @Override

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs the pods of Jobs, and deletes Jobs whose time to live is over. [JobRun] decides each step.
 public final class JobReconciler implements ObjectReconciler {
-    public static final ReconcilerSpec SPEC = new ReconcilerSpec("job", List.of(JOBS, PODS), JobReconciler::new);
+    public static final ReconcilerSpec SPEC = ReconcilerSpec.pausable("job", List.of(JOBS, PODS), JobReconciler::new);
 
     private final ReconcilerContext context;
     private final PodCreator creator;

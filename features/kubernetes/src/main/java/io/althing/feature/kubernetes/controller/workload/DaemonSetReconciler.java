@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs one pod of each DaemonSet on each suitable node. [DaemonSetStep] decides each step.
 public final class DaemonSetReconciler implements ObjectReconciler {
-    public static final ReconcilerSpec SPEC = new ReconcilerSpec(
+    public static final ReconcilerSpec SPEC = ReconcilerSpec.pausable(
             "daemonset", List.of(DAEMON_SETS, CONTROLLER_REVISIONS, PODS, NODES), DaemonSetReconciler::new);
 
     /// Each step reads all nodes. So a DaemonSet rests for a millisecond for this many of them.

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// Rolls Deployments out through their ReplicaSets. [Rollout] decides each step.
 public final class DeploymentReconciler implements ObjectReconciler {
     public static final ReconcilerSpec SPEC =
-            new ReconcilerSpec("deployment", List.of(DEPLOYMENTS, REPLICA_SETS, PODS), DeploymentReconciler::new);
+            ReconcilerSpec.pausable("deployment", List.of(DEPLOYMENTS, REPLICA_SETS, PODS), DeploymentReconciler::new);
 
     private final ReconcilerContext context;
 

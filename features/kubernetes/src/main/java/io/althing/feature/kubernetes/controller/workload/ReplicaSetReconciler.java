@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// the counts to its status.
 public final class ReplicaSetReconciler implements ObjectReconciler {
     public static final ReconcilerSpec SPEC =
-            new ReconcilerSpec("replicaset", List.of(REPLICA_SETS, PODS), ReplicaSetReconciler::new);
+            ReconcilerSpec.pausable("replicaset", List.of(REPLICA_SETS, PODS), ReplicaSetReconciler::new);
 
     private final ReconcilerContext context;
     private final PodCreator creator;

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs the numbered pods of StatefulSets. [StatefulSetStep] decides each step.
 public final class StatefulSetReconciler implements ObjectReconciler {
-    public static final ReconcilerSpec SPEC = new ReconcilerSpec(
+    public static final ReconcilerSpec SPEC = ReconcilerSpec.pausable(
             "statefulset",
             List.of(STATEFUL_SETS, CONTROLLER_REVISIONS, PODS, VOLUME_CLAIMS),
             StatefulSetReconciler::new);
