@@ -15,6 +15,7 @@ import io.althing.store.index.MissingPageException;
 import io.althing.store.index.StoreIndex;
 import io.althing.store.keyspace.PastIndexCache;
 import io.althing.store.keyspace.VersionReader;
+import io.althing.store.memory.HeapShare;
 import io.althing.store.module.VersionCompactedException;
 import io.althing.store.query.PublishedSource;
 import io.althing.store.query.RangeReader;
@@ -85,8 +86,10 @@ final class PublishedReads {
     }
 
     CommandResult.Range rangeUnchecked(RangeQuery query) {
-        return ofLatest(
-                (state, pastIndexes) -> RangeReader.read(source(state, pastIndexes), query, MemoryBudget.UNBOUNDED));
+        return ofLatest((state, pastIndexes) -> RangeReader.read(
+                source(state, pastIndexes),
+                query,
+                MemoryBudget.of(HeapShare.WORK.bytes() / 2, CommandResult.Failure.RESPONSE_TOO_LARGE)));
     }
 
     CommandResult range(Caller caller, RangeQuery query, MemoryBudget memoryBudget) {

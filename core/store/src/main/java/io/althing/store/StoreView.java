@@ -60,6 +60,8 @@ public interface StoreView {
     }
 
     /// Reads the current keys of clients on the calling thread. Does not check permissions.
+    ///
+    /// @throws MemoryBudget.Refused if the result would take more than about a twelfth of the heap
     CommandResult.Range rangeUnchecked(RangeQuery query);
 
     /// Returns the total size in bytes of the current keys and values in all keyspaces. The call is

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.util.concurrent.ListenableFuture;
+import io.althing.store.memory.HeapShare;
+import io.althing.store.memory.MemoryPool;
 import io.etcd.jetcd.api.CampaignRequest;
 import io.etcd.jetcd.api.CampaignResponse;
+import io.etcd.jetcd.api.DeleteRangeRequest;
 import io.etcd.jetcd.api.ElectionGrpc;
 import io.etcd.jetcd.api.LeaderKey;
 import io.etcd.jetcd.api.LeaderRequest;
@@ -18,8 +21,12 @@ import io.grpc.stub.StreamObserver;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class EtcdElectionServiceTest {
     private static final long TIMEOUT_SECONDS = 20;
@@ -151,5 +158,77 @@ class EtcdElectionServiceTest {
         assertThat(next(early)).isEqualTo("bob");
         assertThat(next(late)).isEqualTo("bob");
         assertThat(early).isEmpty();
+    }
+
+    private MemoryPool limitMemoryTo(long bytes) {
+        return fixture.member().memory(HeapShare.WATCHES).limit(bytes, Long.MAX_VALUE);
+    }
+
+    private static void await(BooleanSupplier condition) {
+        long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
+        while (!condition.getAsBoolean()) {
+            assertThat(System.nanoTime() - endNanos).isNegative();
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
+        }
+    }
+
+    private void putLongKeys(int count) {
+        for (int i = 0; i < count; i++) {
+            fixture.put("e/" + i + "x".repeat(100_000), "");
+        }
+    }
+
+    @Test
+    void anObserverFailsIfItsQueueOutgrowsTheMemory() throws Exception {
+        MemoryPool pool = limitMemoryTo(1 << 20);
+        elected(campaign(lease(), "ann"));
+        BlockingQueue<String> early = observe();
+        assertThat(next(early)).isEqualTo("ann");
+        assertThat(pool.heldBytes()).isPositive();
+
+        putLongKeys(10);
+
+        assertThat(next(early)).startsWith("failed: RESOURCE_EXHAUSTED");
+        assertThat(pool.heldBytes()).isZero();
+        assertThat(next(observe())).startsWith("failed: RESOURCE_EXHAUSTED");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aCandidateFailsAndLeavesIfItsQueueOutgrowsTheMemory(boolean isWaiting) throws Exception {
+        MemoryPool pool = limitMemoryTo(1 << 20);
+        LeaderKey ann = elected(campaign(lease(), "ann"));
+        putLongKeys(isWaiting ? 0 : 10);
+        ListenableFuture<CampaignResponse> bob = campaign(lease(), "bob");
+        await(() -> bob.isDone() || pool.heldBytes() > 0);
+        putLongKeys(isWaiting ? 10 : 0);
+
+        assertThatThrownBy(() -> elected(bob)).hasMessageContaining("no memory for the queue");
+        await(() -> pool.heldBytes() == 0);
+
+        // Without the long keys, the next candidate can wait again, and bob's key is not in its way.
+        for (int i = 0; i < 10; i++) {
+            fixture.kv()
+                    .deleteRange(DeleteRangeRequest.newBuilder()
+                            .setKey(bytes("e/" + i + "x".repeat(100_000)))
+                            .build());
+        }
+        ListenableFuture<CampaignResponse> eve = campaign(lease(), "eve");
+        resign(ann);
+        elected(eve);
+    }
+
+    @Test
+    void aLeaderWhoseRepeatedCampaignFailsStaysTheLeader() throws Exception {
+        limitMemoryTo(1 << 20);
+        LeaderKey ann = elected(campaign(lease(), "ann"));
+        putLongKeys(10);
+
+        assertThatThrownBy(() -> elected(campaign(ann.getLease(), "ann")))
+                .hasMessageContaining("no memory for the queue");
+
+        // This write follows any deletion of the key in the log, and fails if the key is gone.
+        proclaim(ann, "still ann");
+        assertThat(leader()).isEqualTo("still ann");
     }
 }

@@ -6,18 +6,23 @@ import io.althing.platform.grpc.UnaryResponses;
 import io.althing.platform.read.Revocations;
 import io.althing.platform.waiting.CallbackExecutor;
 import io.althing.platform.waiting.WatchSubscription;
+import io.althing.protocol.etcd.message.EtcdErrors;
 import io.althing.protocol.etcd.message.EtcdResponses;
 import io.althing.store.auth.Caller;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.CommandResult.Failure;
+import io.althing.store.command.MemoryBudget;
 import io.althing.store.command.RangeQuery;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
+import io.althing.store.memory.HeapShare;
+import io.althing.store.memory.MemoryLease;
 import io.althing.store.watch.KeyEvent;
 import io.althing.store.watch.StoreWatcher.PollResult;
 import io.etcd.jetcd.api.LeaderResponse;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Serves one `Observe` call. It sends the leader of an election, and sends it again whenever the
@@ -32,7 +37,8 @@ final class ElectionObserver {
     private final KeyRange queueKeys;
     private final ServerCallStreamObserver<LeaderResponse> out;
     private final EtcdResponses responses;
-    private final LockQueueOrder order = new LockQueueOrder();
+    private final MemoryLease memory;
+    private final LockQueueOrder order;
     private @Nullable WatchSubscription subscription;
     private @Nullable KeyValue lastSent;
     private Runnable endGuard = () -> {};
@@ -51,6 +57,8 @@ final class ElectionObserver {
         this.queueKeys = queueKeys;
         this.out = out;
         this.responses = new EtcdResponses(member);
+        this.memory = member.memory(HeapShare.WATCHES).open(caller);
+        this.order = new LockQueueOrder(memory);
     }
 
     synchronized void start(Revocations revocations) {
@@ -65,11 +73,12 @@ final class ElectionObserver {
         member.read(
                 caller,
                 RangeQuery.of(queueKeys),
+                memory,
                 UnaryResponses.onSuccess(out, result -> begin((CommandResult.Range) result)));
     }
 
     private synchronized void begin(CommandResult.Range range) {
-        order.replace(range.pairs());
+        update(() -> order.replace(range.pairs()));
         revision = range.revision();
         sendLeader();
         if (!isOver) {
@@ -80,12 +89,24 @@ final class ElectionObserver {
 
     private synchronized void onEvents(PollResult result) {
         switch (result) {
-            case PollResult.Events(var events, var _, var _) -> onEvents(events);
+            case PollResult.Events(var events, var _, var _) -> update(() -> onEvents(events));
             case PollResult.Compacted ignored -> {
                 unsubscribe();
                 reload();
             }
             case PollResult.NoEvents ignored -> {}
+        }
+    }
+
+    /// Changes the order, and ends the call if the order no longer fits into the memory.
+    private void update(Runnable change) {
+        try {
+            change.run();
+        } catch (MemoryBudget.Refused _) {
+            if (!isOver) {
+                stop();
+                out.onError(EtcdErrors.queueTooLarge());
+            }
         }
     }
 
@@ -115,7 +136,9 @@ final class ElectionObserver {
             out.onError(RequestErrors.revoked(failure));
         }
         KeyValue head = order.head();
-        if (isOver || head == null || head.equals(lastSent) || !out.isReady()) {
+        // An earlier leader never returns, and its memory is no longer counted.
+        lastSent = Objects.equals(head, lastSent) ? head : null;
+        if (isOver || head == null || lastSent != null || !out.isReady()) {
             return;
         }
         lastSent = head;
@@ -128,6 +151,7 @@ final class ElectionObserver {
     private synchronized void stop() {
         isOver = true;
         endGuard.run();
+        memory.close();
         unsubscribe();
     }
 

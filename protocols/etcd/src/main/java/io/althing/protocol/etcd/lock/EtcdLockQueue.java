@@ -5,10 +5,14 @@ import io.althing.node.Member;
 import io.althing.platform.read.OwnState;
 import io.althing.platform.waiting.CallbackExecutor;
 import io.althing.platform.waiting.WatchSubscription;
+import io.althing.store.auth.Caller;
 import io.althing.store.command.CommandResult;
+import io.althing.store.command.MemoryBudget;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
+import io.althing.store.memory.HeapShare;
+import io.althing.store.memory.MemoryLease;
 import io.althing.store.watch.KeyEvent;
 import io.althing.store.watch.StoreWatcher.PollResult;
 import java.util.ArrayList;
@@ -36,12 +40,16 @@ final class EtcdLockQueue {
 
         /// Called when the waiter's key was deleted.
         void onKeyDeleted();
+
+        /// Called when the keys of the queue do not fit into the member's memory.
+        void onQueueTooLarge();
     }
 
     private final Member member;
     private final CallbackExecutor executor;
     private final KeyRange keys;
-    private final LockQueueOrder order = new LockQueueOrder();
+    private final MemoryLease memory;
+    private final LockQueueOrder order;
 
     /// Waiters by the create revision of their key.
     @GuardedBy("this")
@@ -57,10 +65,13 @@ final class EtcdLockQueue {
     @GuardedBy("this")
     private boolean isClosed;
 
-    EtcdLockQueue(Member member, CallbackExecutor executor, KeyRange keys) {
+    /// @param payer the caller in whose name the memory for the keys is reserved
+    EtcdLockQueue(Member member, CallbackExecutor executor, KeyRange keys, Caller payer) {
         this.member = member;
         this.executor = executor;
         this.keys = keys;
+        this.memory = member.memory(HeapShare.WATCHES).open(payer);
+        this.order = new LockQueueOrder(memory);
     }
 
     /// Adds a waiter. It is notified exactly once, during this call or later, unless it leaves
@@ -91,9 +102,14 @@ final class EtcdLockQueue {
     /// Reads the whole queue from this member's state. The caller holds the lock.
     @GuardedBy("this")
     private void reload(Notifications notifications) {
-        CommandResult.Range range = OwnState.read(() -> member.store().rangeWithoutValues(keys));
-        order.replace(range.pairs());
-        revision = range.revision();
+        try {
+            CommandResult.Range range = OwnState.read(() -> member.store().rangeWithoutValues(keys));
+            order.replace(range.pairs());
+            revision = range.revision();
+        } catch (MemoryBudget.Refused _) {
+            refuseAll(notifications);
+            return;
+        }
         if (!isClosed) {
             subscription = new WatchSubscription(member.watches(), executor, keys, revision + 1, this::onEvents);
         }
@@ -110,8 +126,13 @@ final class EtcdLockQueue {
         Notifications notifications = new Notifications();
         synchronized (this) {
             switch (result) {
-                case PollResult.Events(var events, var _, var _) ->
-                    events.forEach(event -> onEvents(event, notifications));
+                case PollResult.Events(var events, var _, var _) -> {
+                    try {
+                        events.forEach(event -> onEvents(event, notifications));
+                    } catch (MemoryBudget.Refused _) {
+                        refuseAll(notifications);
+                    }
+                }
                 case PollResult.Compacted _ -> {
                     unsubscribe();
                     reload(notifications);
@@ -136,6 +157,15 @@ final class EtcdLockQueue {
             removeWaiters(createRevision, pair.key(), notifications);
         }
         revision = pair.modRevision();
+    }
+
+    /// Removes all waiters, because the order is incomplete. The next waiter reads the queue again.
+    @GuardedBy("this")
+    private void refuseAll(Notifications notifications) {
+        unsubscribe();
+        order.replace(List.of());
+        waiting.values().forEach(notifications.refused::addAll);
+        waiting.clear();
     }
 
     private static KeyValue withoutValue(KeyValue pair) {
@@ -182,6 +212,7 @@ final class EtcdLockQueue {
 
     synchronized void close() {
         isClosed = true;
+        memory.close();
         unsubscribe();
     }
 
@@ -189,11 +220,13 @@ final class EtcdLockQueue {
     private static final class Notifications {
         private final List<Waiter> atHead = new ArrayList<>();
         private final List<Waiter> deleted = new ArrayList<>();
+        private final List<Waiter> refused = new ArrayList<>();
         private long revision;
 
         void deliver() {
             atHead.forEach(waiter -> waiter.onHead(revision));
             deleted.forEach(Waiter::onKeyDeleted);
+            refused.forEach(Waiter::onQueueTooLarge);
         }
     }
 }

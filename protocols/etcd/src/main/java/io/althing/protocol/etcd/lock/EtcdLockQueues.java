@@ -68,11 +68,12 @@ public final class EtcdLockQueues {
     /// Adds a waiter; see [EtcdLockQueue#join].
     ///
     /// @return an action that removes the waiter
-    Runnable join(KeyRange keys, EtcdLockQueue.Waiter waiter) {
+    Runnable join(KeyRange keys, Caller caller, EtcdLockQueue.Waiter waiter) {
         Entry entry;
         synchronized (this) {
             entry = queues.computeIfAbsent(
-                    keys.from(), _ -> new Entry(new EtcdLockQueue(member, waitingCalls.callbackExecutor(), keys)));
+                    keys.from(),
+                    _ -> new Entry(new EtcdLockQueue(member, waitingCalls.callbackExecutor(), keys, caller)));
             entry.waiters++;
         }
         entry.queue.join(waiter);

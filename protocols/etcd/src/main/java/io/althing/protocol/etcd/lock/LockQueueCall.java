@@ -66,6 +66,9 @@ final class LockQueueCall<A> implements EtcdLockQueue.Waiter {
     @GuardedBy("this")
     private boolean isCancelled;
 
+    /// Whether an earlier call has created the key.
+    private volatile boolean isRepeated;
+
     LockQueueCall(
             Member member,
             EtcdLockQueues queues,
@@ -126,7 +129,8 @@ final class LockQueueCall<A> implements EtcdLockQueue.Waiter {
 
     private void onJoined(Bytes key, long lease, CommandResult.Transaction result) {
         long createRevision = result.revision();
-        if (!result.isSucceeded()) {
+        isRepeated = !result.isSucceeded();
+        if (isRepeated) {
             KeyValue existing = ((CommandResult.Range) result.commandResults().getFirst())
                     .pairs()
                     .getFirst();
@@ -158,7 +162,7 @@ final class LockQueueCall<A> implements EtcdLockQueue.Waiter {
     }
 
     private Runnable join() {
-        Runnable leave = queues.join(queueKeys, this);
+        Runnable leave = queues.join(queueKeys, caller, this);
         Runnable endGuard = queues.revocations.guard(caller, permission(), this::revoke);
         return () -> {
             endGuard.run();
@@ -214,6 +218,15 @@ final class LockQueueCall<A> implements EtcdLockQueue.Waiter {
     public void onKeyDeleted() {
         Failure failure = permission().check(member.store().authorizer(), caller);
         call.onError(failure == null ? EtcdErrors.sessionExpired() : RequestErrors.revoked(failure));
+    }
+
+    /// Fails the call. The key of an earlier call stays, because its client may hold the lock.
+    @Override
+    public void onQueueTooLarge() {
+        if (!isRepeated) {
+            leave(entry(), caller);
+        }
+        call.onError(EtcdErrors.queueTooLarge());
     }
 
     /// Leaves the queue, because the client cancelled the call.

@@ -47,6 +47,11 @@ public final class EtcdErrors {
         return invalid("althing: unknown target or result in a compare: upgrade the server");
     }
 
+    public static RequestException queueTooLarge() {
+        return ErrorKind.RESOURCE_EXHAUSTED.because("althing: this member has no memory for the queue of this lock or"
+                + " election: delete keys below its name, or give the member more memory");
+    }
+
     public static RequestException cannotStreamSorted() {
         return ErrorKind.UNIMPLEMENTED.because("RangeStream does not support custom sort orders");
     }

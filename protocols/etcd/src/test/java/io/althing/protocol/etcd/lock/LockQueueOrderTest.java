@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyValue;
+import io.althing.store.memory.HeapShare;
+import io.althing.store.memory.MemoryPools;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +13,8 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class LockQueueOrderTest {
-    private final LockQueueOrder order = new LockQueueOrder();
+    private final LockQueueOrder order =
+            new LockQueueOrder(new MemoryPools().get(HeapShare.WATCHES).open(""));
 
     private static KeyValue pair(String key, long create, long mod) {
         return new KeyValue(Bytes.utf8(key), create, mod, 1, Bytes.utf8("v" + mod), 0);
