@@ -17,6 +17,7 @@ import io.althing.protocol.rocketmq.client.ClientSessions;
 import io.althing.protocol.rocketmq.client.RocketMqAuthenticator;
 import io.althing.protocol.rocketmq.client.ServerSettings;
 import io.althing.protocol.rocketmq.wire.CountedFailures;
+import io.althing.store.memory.HeapShare;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
@@ -43,7 +44,8 @@ final class RocketMqProtocol implements Protocol {
     RocketMqProtocol(ProtocolContext context, boolean createsTopics, BrokerAddresses brokerAddresses) {
         var access = MessagingAccess.of(context);
 
-        this.sessions = new ClientSessions(access, new ServerSettings(access));
+        this.sessions = new ClientSessions(
+                access, new ServerSettings(access), context.member().memory(HeapShare.WATCHES));
         this.service = new RocketMqService(context, sessions, failures, createsTopics);
         this.definition = ServerInterceptors.intercept(
                 service,

@@ -21,6 +21,8 @@ import apache.rocketmq.v2.Settings;
 import apache.rocketmq.v2.Subscription;
 import apache.rocketmq.v2.TelemetryCommand;
 import com.google.protobuf.Duration;
+import io.althing.store.memory.HeapShare;
+import io.althing.store.memory.MemoryPool;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -122,6 +124,36 @@ class SessionsTest {
         }
         try (var neither = new TelemetryClient(fixture, Settings.getDefaultInstance())) {
             assertThat(neither.next().getStatus().getCode()).isEqualTo(Code.UNRECOGNIZED_CLIENT_TYPE);
+        }
+    }
+
+    @Test
+    void theTopicsOfASessionStayWithinTheMemoryAndAreFreedAtItsEnd() throws Exception {
+        MemoryPool pool = fixture.member.memory(HeapShare.WATCHES).limit(100 << 10, Long.MAX_VALUE);
+        var settings = PRODUCER.toBuilder();
+        IntStream.range(0, 1_000)
+                .forEach(i -> settings.getPublishingBuilder().addTopicsBuilder().setName("topic" + i));
+        try (var producer = new TelemetryClient(fixture, settings.build())) {
+            assertThat(producer.next().getStatus().getCode()).isEqualTo(Code.OK);
+            assertThat(pool.heldBytes()).isBetween(50L << 10, 100L << 10);
+            fixture.client().notifyClientTermination(NotifyClientTerminationRequest.getDefaultInstance());
+            assertThat(pool.heldBytes()).isZero();
+        }
+    }
+
+    @Test
+    void aSessionWithoutAStreamNeedsMemory() {
+        fixture.member.memory(HeapShare.WATCHES).limit(1, 1);
+        send("a", MessageType.NORMAL);
+        assertThat(push("1").next().getStatus().getCode()).isEqualTo(Code.TOO_MANY_REQUESTS);
+    }
+
+    @Test
+    void aLongAttemptIdIsRefused() throws Exception {
+        send("a", MessageType.NORMAL);
+        try (var consumer = new TelemetryClient(fixture, CONSUMER)) {
+            consumer.next();
+            assertThat(push("x".repeat(201)).next().getStatus().getCode()).isEqualTo(Code.BAD_REQUEST);
         }
     }
 

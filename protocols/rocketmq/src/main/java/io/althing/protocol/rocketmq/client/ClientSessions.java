@@ -4,8 +4,11 @@ import apache.rocketmq.v2.Settings;
 import apache.rocketmq.v2.TelemetryCommand;
 import io.althing.feature.messaging.service.ConnectedProducers;
 import io.althing.feature.messaging.service.MessagingAccess;
+import io.althing.platform.error.ErrorKind;
 import io.althing.protocol.rocketmq.wire.Statuses;
 import io.althing.store.auth.Caller;
+import io.althing.store.memory.MemoryLease;
+import io.althing.store.memory.MemoryPool;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
@@ -27,12 +30,17 @@ public final class ClientSessions {
     /// RocketMQ waits equally long for a paused client.
     private static final long SILENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(120);
 
+    /// The estimated memory of a session, not counting its client id and its topics.
+    private static final int SESSION_BYTES = 1_024;
+
     private final MessagingAccess access;
+    private final MemoryPool pool;
     private final ServerSettings settings;
     private final Map<ClientCall, ConnectedClient> open = new ConcurrentHashMap<>();
     private final Map<ClientCall, CompletableFuture<ConnectedClient>> awaited = new ConcurrentHashMap<>();
 
-    public ClientSessions(MessagingAccess access, ServerSettings settings) {
+    public ClientSessions(MessagingAccess access, ServerSettings settings, MemoryPool pool) {
+        this.pool = pool;
         this.access = access;
         this.settings = settings;
     }
@@ -40,7 +48,7 @@ public final class ClientSessions {
     /// Opens the telemetry stream of a client. The first message on the stream carries the client's
     /// settings.
     public StreamObserver<TelemetryCommand> open(ClientCall client, StreamObserver<TelemetryCommand> stream) {
-        var session = new ConnectedClient(stream, access.consumers().newLease());
+        var session = new ConnectedClient(stream, access.consumers().newLease(), pool.open(client.caller()));
         ((ServerCallStreamObserver<TelemetryCommand>) stream).setOnCancelHandler(() -> end(client, session, false));
         return new StreamObserver<>() {
             @Override
@@ -142,9 +150,15 @@ public final class ClientSessions {
                 });
     }
 
+    /// Opens a session that no connection accounts for, so its memory is reserved in the user's name.
     private ConnectedClient openWithoutStream(ClientCall client) {
-        return open.computeIfAbsent(
-                client, _ -> new ConnectedClient(null, access.consumers().newLease()));
+        return open.computeIfAbsent(client, _ -> {
+            MemoryLease memory = pool.open(client.caller());
+            if (!memory.tryReserve(SESSION_BYTES + 2L * client.clientId().length())) {
+                throw ErrorKind.RESOURCE_EXHAUSTED.because("this member has no memory for more sessions: try later");
+            }
+            return new ConnectedClient(null, access.consumers().newLease(), memory);
+        });
     }
 
     /// Ends the sessions of clients that have stopped sending heartbeats. Their streams can stay

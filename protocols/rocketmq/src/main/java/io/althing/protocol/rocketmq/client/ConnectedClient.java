@@ -8,6 +8,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.feature.messaging.service.ConsumerLease;
 import io.althing.protocol.rocketmq.wire.ResourceNames;
 import io.althing.store.data.Limit;
+import io.althing.store.memory.MemoryLease;
 import io.grpc.stub.StreamObserver;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -18,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 /// The session of a gRPC client. It lasts while the client's telemetry stream is open or the client
 /// sends heartbeats. Thread-safe: the object's lock guards the stream.
 public final class ConnectedClient {
-    /// The attempt id of a receive request, and the id of the delivery that answered it.
     @Limit(
             of = "topics that a member remembers for one gRPC client of RocketMQ",
             per = Limit.Per.CONNECTION,
@@ -26,10 +26,15 @@ public final class ConnectedClient {
             harmless = "as after a reconnection, the client names it again")
     static final int TOPICS_MAX = 10_000;
 
+    /// The most memory that the names and the attempt id of one topic can need.
+    private static final int TOPIC_BYTES = 1_024;
+
+    /// The attempt id of a receive request, and the id of the delivery that answered it.
     private record Attempt(String id, long delivery) {}
 
     private final @Nullable StreamObserver<TelemetryCommand> stream;
     private final ConsumerLease lease;
+    private final MemoryLease memory;
 
     /// The topics that the client sends to. Maps each internal topic name to the client's name for
     /// it.
@@ -47,17 +52,20 @@ public final class ConnectedClient {
     ///     still receives messages
     /// @param lease the lease for the client's deliveries, which is granted when the client first
     ///     receives messages
-    ConnectedClient(@Nullable StreamObserver<TelemetryCommand> stream, ConsumerLease lease) {
+    /// @param memory counts the remembered topics, and is closed when the session ends
+    ConnectedClient(@Nullable StreamObserver<TelemetryCommand> stream, ConsumerLease lease, MemoryLease memory) {
+        this.memory = memory;
         this.stream = stream;
         this.lease = lease;
     }
 
-    /// Returns a thread-safe map that keeps only the most recently used topics.
-    private static <V> Map<String, V> recentTopics() {
+    /// Returns a thread-safe map that keeps only the most recently used topics, and fewer if the memory is full.
+    /// It always keeps the latest topic.
+    private <V> Map<String, V> recentTopics() {
         return Collections.synchronizedMap(new LinkedHashMap<>(16, 0.75f, true) {
             @Override
             protected boolean removeEldestEntry(Map.Entry<String, V> eldest) {
-                return size() > TOPICS_MAX;
+                return size() > TOPICS_MAX || (!memory.tryReserve(TOPIC_BYTES) && size() > 1);
             }
         });
     }
@@ -76,7 +84,11 @@ public final class ConnectedClient {
     /// Records that this client sends to a topic, so that it can be asked about the topic's
     /// transactional messages.
     public void addTopic(Resource topic) {
-        topics.put(ResourceNames.topic(topic), topic);
+        // A copy has none of the unknown fields, which can be of any size.
+        var copy = Resource.newBuilder()
+                .setResourceNamespace(topic.getResourceNamespace())
+                .setName(topic.getName());
+        topics.put(ResourceNames.topic(topic), copy.build());
     }
 
     boolean sendsTo(String topic) {
@@ -145,6 +157,9 @@ public final class ConnectedClient {
     ///     lease expires
     void end(boolean isTerminated) {
         hasEnded = true;
+        memory.close();
+        topics.clear();
+        attempts.clear();
         if (isTerminated) {
             lease.close();
         } else {

@@ -12,6 +12,7 @@ import io.althing.feature.messaging.state.MessagingOperation.StopWaiting;
 import io.althing.feature.messaging.state.MessagingOperation.Take;
 import io.althing.feature.messaging.state.filter.MessageFilter;
 import io.althing.feature.messaging.state.model.Delivery;
+import io.althing.feature.messaging.state.model.MessagingNames;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.usage.UsageInterceptor;
 import io.althing.protocol.rocketmq.client.ClientCall;
@@ -115,6 +116,7 @@ public record ReceiveRequests(
             String group,
             long waitMillis,
             CompletableFuture<?> abandoned) {
+        MessagingNames.checkText("attempt id", request.getAttemptId(), MessagingNames.LENGTH_MAX);
         var lost = session.lostDelivery(topic, request.getAttemptId());
         var ready = lost == null
                 ? CompletableFuture.completedFuture(null)
