@@ -713,7 +713,7 @@
       <dependency>
         <groupId>org.xerial.snappy</groupId>
         <artifactId>snappy-java</artifactId>
-        <version>1.1.10.12</version>
+        <version>1.1.10.13</version>
       </dependency>
       <!-- Of the SDK, for programs that have it; this version does for Spring Boot 3.5 and 4. -->
       <dependency>
