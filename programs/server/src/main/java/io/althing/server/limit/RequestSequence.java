@@ -24,6 +24,10 @@ public final class RequestSequence extends ChannelDuplexHandler {
     /// requests are decoded while a request is waiting.
     private static final int PIECE_BYTES = 2 << 10;
 
+    /// The user event that follows the end of each response. The request's memory is then no longer
+    /// counted, so the handlers must drop their references to it.
+    public static final Object RESPONSE_ENDED = new Object();
+
     private record Request(FullHttpRequest message, long sizeBytes) {}
 
     private final FlowControl flow;
@@ -33,6 +37,10 @@ public final class RequestSequence extends ChannelDuplexHandler {
     private boolean isNextScheduled;
     private boolean isLastResponse;
     private long currentBytes;
+
+    /// The longest line so far. The decoder's buffer grows to up to twice that size, and never shrinks.
+    /// The memory of an idle connection covers short lines.
+    private int lineBytes = 1 << 10;
 
     /// Creates the handler for one connection.
     ///
@@ -63,6 +71,7 @@ public final class RequestSequence extends ChannelDuplexHandler {
         deadline.cancel();
         if (message instanceof FullHttpRequest request) {
             waiting.add(new Request(request, flow.messageEnded()));
+            countLineBuffer(request);
             passNext(context);
             if (!waiting.isEmpty()) {
                 flow.pause();
@@ -71,6 +80,19 @@ public final class RequestSequence extends ChannelDuplexHandler {
             // The connection has been upgraded to a WebSocket, so no HTTP request follows.
             flow.hold(-flow.messageEnded());
             context.fireChannelRead(message);
+        }
+    }
+
+    private void countLineBuffer(FullHttpRequest request) {
+        int longest = request.uri().length();
+        for (var headers = request.headers().iteratorCharSequence(); headers.hasNext(); ) {
+            var header = headers.next();
+            longest = Math.max(
+                    longest, header.getKey().length() + header.getValue().length());
+        }
+        if (longest > lineBytes) {
+            flow.hold(2L * (longest - lineBytes));
+            lineBytes = longest;
         }
     }
 
@@ -96,6 +118,7 @@ public final class RequestSequence extends ChannelDuplexHandler {
         if (isResponding && message instanceof LastHttpContent) {
             isResponding = false;
             flow.hold(-currentBytes);
+            context.fireUserEventTriggered(RESPONSE_ENDED);
             scheduleNext(context);
         }
         Channels.write(context, message, promise);

@@ -54,11 +54,6 @@ final class GatewayResponse implements JsonGateway.Sink, WebGateway.Sink, Pendin
     }
 
     @Override
-    public boolean isOver() {
-        return isOver;
-    }
-
-    @Override
     public void resume() {
         JsonGateway.Exchange running = exchange;
         if (running != null && !isOver) {

@@ -3,6 +3,7 @@ package io.althing.server.listener;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.HttpEndpoint;
 import io.althing.platform.endpoint.HttpExchange;
+import io.althing.server.limit.RequestSequence;
 import io.althing.server.traffic.HttpErrorCounter;
 import io.althing.server.traffic.ProtocolCounts;
 import io.althing.store.data.Limit;
@@ -34,8 +35,8 @@ final class HttpEndpointHandler extends SimpleChannelInboundHandler<FullHttpRequ
     private final ProtocolCounts counts;
     private final MemoryPool workMemory;
 
-    /// The most recent request and its response; null before the first request.
-    private @Nullable RouteExchange last;
+    /// The current request and its response; null while the connection is idle.
+    private @Nullable RouteExchange open;
 
     private HttpEndpointHandler(
             Consumer<HttpExchange> handler, ClientConnection client, ProtocolCounts counts, MemoryPool workMemory) {
@@ -69,18 +70,26 @@ final class HttpEndpointHandler extends SimpleChannelInboundHandler<FullHttpRequ
     @Override
     protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
         counts.countRequest();
-        last = new RouteExchange(context, request, client, workMemory);
+        open = new RouteExchange(context, request, client, workMemory);
         if (request.decoderResult().isSuccess()) {
-            last.serve(handler);
+            open.serve(handler);
         } else {
-            last.respond(400, "malformed request\n");
+            open.respond(400, "malformed request\n");
         }
     }
 
     @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event.equals(RequestSequence.RESPONSE_ENDED)) {
+            open = null;
+        }
+        context.fireUserEventTriggered(event);
+    }
+
+    @Override
     public void channelInactive(ChannelHandlerContext context) {
-        if (last != null) {
-            last.cancel();
+        if (open != null) {
+            open.cancel();
         }
         context.fireChannelInactive();
     }

@@ -13,6 +13,7 @@ import io.althing.platform.usage.UsageInterceptor;
 import io.althing.server.console.ConsoleHandler;
 import io.althing.server.limit.FlowControl;
 import io.althing.server.limit.RequestDeadline;
+import io.althing.server.limit.RequestSequence;
 import io.althing.server.traffic.HttpErrorCounter;
 import io.althing.server.traffic.OpenConnection;
 import io.althing.server.traffic.ProtocolCounts;
@@ -217,6 +218,14 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
             open.resume();
         }
         context.fireChannelWritabilityChanged();
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event.equals(RequestSequence.RESPONSE_ENDED)) {
+            open = null;
+        }
+        context.fireUserEventTriggered(event);
     }
 
     @Override

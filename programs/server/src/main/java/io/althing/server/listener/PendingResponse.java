@@ -3,9 +3,6 @@ package io.althing.server.listener;
 /// The response to the current request of an HTTP/1.1 connection. The next request is not processed
 /// until this response has ended.
 interface PendingResponse {
-    /// Returns whether the response has been written completely.
-    boolean isOver();
-
     /// Notifies the response that the connection is writable again.
     void resume();
 

@@ -46,7 +46,6 @@ final class RouteExchange implements HttpExchange, PendingResponse {
     private final boolean isKept;
     private final boolean isHead;
     private final AtomicBoolean hasResponse = new AtomicBoolean();
-    private volatile boolean isOver;
     private Runnable disconnected = () -> {};
 
     RouteExchange(ChannelHandlerContext context, FullHttpRequest request, ClientConnection client, MemoryPool memory) {
@@ -133,7 +132,6 @@ final class RouteExchange implements HttpExchange, PendingResponse {
         scope.becomeStream();
         var stream = new StreamedResponse(context, client.meter(), request, head, mayUpgrade, subprotocol);
         Background.logFailure(stream.closed().thenRun(() -> {
-            isOver = true;
             scope.clientLeft();
             scope.memory().release();
         }));
@@ -150,7 +148,6 @@ final class RouteExchange implements HttpExchange, PendingResponse {
         }
         ChannelFuture written = context.writeAndFlush(sent);
         written.addListener(_ -> scope.close());
-        isOver = true;
         if (!isKept) {
             written.addListener(ChannelFutureListener.CLOSE);
         }
@@ -159,11 +156,6 @@ final class RouteExchange implements HttpExchange, PendingResponse {
     @Override
     public void onDisconnect(Runnable task) {
         disconnected = task;
-    }
-
-    @Override
-    public boolean isOver() {
-        return isOver;
     }
 
     @Override

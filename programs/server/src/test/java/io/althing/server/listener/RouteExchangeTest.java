@@ -49,11 +49,9 @@ class RouteExchangeTest {
     void onlyTheFirstResponseIsSent() {
         RouteExchange exchange = exchange(HttpMethod.GET);
         exchange.respond(response("first"));
-        assertThat(exchange.isOver()).isFalse();
         FullHttpResponse second = response("second");
         exchange.respond(second);
         channel.runPendingTasks();
-        assertThat(exchange.isOver()).isTrue();
         FullHttpResponse sent = channel.readOutbound();
         assertThat(sent.content().toString(StandardCharsets.UTF_8)).isEqualTo("first");
         assertThat(sent.headers().getInt(HttpHeaderNames.CONTENT_LENGTH)).isEqualTo(5);

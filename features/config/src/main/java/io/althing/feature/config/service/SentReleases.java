@@ -27,12 +27,17 @@ public final class SentReleases {
             of = "clients that one member lists without their reports",
             per = Limit.Per.CLUSTER,
             shared = true,
-            beyond = "further ones are not listed")
+            beyond = "further ones are not listed; one with a long description counts as several")
     static final int CLIENTS_MAX = 100_000;
 
     private record Recipient(NamespaceId namespace, String client) {}
 
-    private record Sent(ConfigClient client, long release) {}
+    private record Sent(ConfigClient client, long release) {
+        /// A long description counts as several clients, so that the limit also bounds the memory.
+        int slots() {
+            return 1 + (client.length() + 16 * client.labels().size()) / 256;
+        }
+    }
 
     private final UnaryOperator<String> ownerOfEnvironment;
 
@@ -79,12 +84,14 @@ public final class SentReleases {
         }
         String owner = ownerOfEnvironment.apply(namespace.environment());
         if (!knownSlots.isFullFor(owner) && !waitingSlots.isFullFor(owner)) {
+            var sent = new Sent(client, release);
             if (known.put(recipient, release) == null) {
-                knownSlots.add(owner, 1);
+                knownSlots.add(owner, sent.slots());
             }
             var ofOwner = waiting.computeIfAbsent(owner, _ -> new LinkedHashMap<>());
-            if (ofOwner.put(recipient, new Sent(client, release)) == null) {
-                waitingSlots.add(owner, 1);
+            waitingSlots.add(owner, sent.slots());
+            if (ofOwner.put(recipient, sent) instanceof Sent replaced) {
+                waitingSlots.add(owner, -replaced.slots());
             }
             wake.run();
         }
@@ -110,10 +117,10 @@ public final class SentReleases {
         while (!ofOwner.isEmpty() && reports.size() < ConfigRequest.OPERATIONS_MAX) {
             var next = ofOwner.pollFirstEntry();
             var sent = next.getValue();
+            waitingSlots.add(turn.getKey(), -sent.slots());
             reports.add(new ConfigOperation.Report(
                     next.getKey().namespace, sent.client, sent.release, ReportStatus.SENT, "", lease));
         }
-        waitingSlots.add(turn.getKey(), -reports.size());
         if (!ofOwner.isEmpty()) {
             waiting.putLast(turn.getKey(), ofOwner);
         }

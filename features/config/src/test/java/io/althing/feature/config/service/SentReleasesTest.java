@@ -35,4 +35,18 @@ class SentReleasesTest {
         assertThat(teamsOfNextRequest()).containsExactly("bank");
         assertThat(teamsOfNextRequest()).containsOnly("shop");
     }
+
+    @Test
+    void longDescriptionsReachTheLimitSooner() {
+        var namespace = new NamespaceId("default", "orders", "shop", "default", "application");
+        for (int i = 0; i < SentReleases.CLIENTS_MAX / 4; i++) {
+            sent.add(new ConfigClient(i + "x".repeat(2_000), "", "", Collections.emptySortedSet()), namespace, 1);
+        }
+
+        int listed = 0;
+        while (!sent.isEmpty()) {
+            listed += sent.take(1).size();
+        }
+        assertThat(listed).isBetween(10_000, SentReleases.CLIENTS_MAX / 8);
+    }
 }

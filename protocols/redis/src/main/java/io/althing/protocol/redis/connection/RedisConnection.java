@@ -136,6 +136,8 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
             switch (group.element()) {
                 case PlannedReply.Known(var reply) -> {
                     group.remove();
+                    // A blocking pop runs alone, so any reply ends it, and its memory is no longer counted.
+                    session.stopWaiting();
                     if (reply instanceof RedisReply.Failure(var text) && text.contains("NOPERM ")) {
                         session.client.refused("redis command");
                     }

@@ -237,10 +237,11 @@ final class RedisSession {
         };
     }
 
-    /// Cancels a `BLPOP` or `BRPOP` that is still waiting.
+    /// Cancels a `BLPOP` or `BRPOP` if it is still waiting, and forgets it.
     void stopWaiting() {
         if (lastPop != null) {
             lastPop.abandon();
+            lastPop = null;
         }
     }
 

@@ -5,6 +5,7 @@ import io.althing.node.metrics.LogThrottle;
 import io.althing.node.transport.Channels;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.ClientConnection;
+import io.althing.platform.endpoint.ScopeHandler;
 import io.althing.protocol.seata.transaction.Client;
 import io.althing.protocol.seata.wire.Frame;
 import io.althing.store.auth.Caller;
@@ -49,6 +50,9 @@ public final class ClientConnectionHandler extends SimpleChannelInboundHandler<F
     /// client disconnects.
     @Limit(of = "resources of a connection", per = Limit.Per.CONNECTION, beyond = "the connection is closed")
     private static final int RESOURCES_MAX = 10_000;
+
+    /// The estimated memory of a resource, not counting its name.
+    private static final int RESOURCE_BYTES = 192;
 
     private final SeataEnvironment environment;
     private final ClientConnection client;
@@ -104,8 +108,10 @@ public final class ClientConnectionHandler extends SimpleChannelInboundHandler<F
         response.setIdentified(refusal == null);
         if (response.isIdentified()) {
             client.meter().admit(environment.authenticator().of(client));
+            long heldBytes = bytesOf(application) + bytesOf(serviceGroup);
             application = registration.getApplicationId();
             serviceGroup = String.valueOf(registration.getTransactionServiceGroup());
+            ScopeHandler.scopeOf(channel).memory().hold(bytesOf(application) + bytesOf(serviceGroup) - heldBytes);
             if (registration instanceof RegisterRMRequest request && request.getResourceIds() != null) {
                 addResources(List.of(request.getResourceIds().split(",", RESOURCES_MAX + 1)));
             }
@@ -120,8 +126,16 @@ public final class ClientConnectionHandler extends SimpleChannelInboundHandler<F
         write(new Frame(Frame.Type.RESPONSE, id, response));
     }
 
+    private static long bytesOf(@Nullable String name) {
+        return name == null ? 0 : 2L * name.length();
+    }
+
     private void addResources(List<String> names) {
-        resources.addAll(names);
+        long newBytes = 0;
+        for (String name : names) {
+            newBytes += resources.add(name) ? RESOURCE_BYTES + bytesOf(name) : 0;
+        }
+        ScopeHandler.scopeOf(channel).memory().hold(newBytes);
         if (resources.size() > RESOURCES_MAX
                 || names.stream().anyMatch(name -> name.length() > BranchCall.TARGET_LENGTH_MAX)) {
             throw new IllegalArgumentException("a client can register at most " + RESOURCES_MAX

@@ -113,8 +113,9 @@ final class LoginRequests {
     /// clients reconnect after a close, but give up after an error.
     private void compare(String user, String password, Identity identity, int retries, Consumer<Response> reply) {
         User known = environment.member().store().auth().user(user);
-        var attempt =
-                new WrongDigests.Attempt(client.address(), identity.id(), known == null ? "" : known.passwordHash());
+        // The id contains the user's name, which can be of any length.
+        var attempt = new WrongDigests.Attempt(
+                client.address(), hash(identity.id()), known == null ? "" : known.passwordHash());
         if (acceptsAnyDigest() && environment.wrongDigests().contains(attempt)) {
             reply.accept(credentials.add(identity) ? Response.EMPTY : FAILED);
             return;

@@ -15,6 +15,7 @@ import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.read.Subscription;
+import io.althing.platform.scope.ScopeMemory;
 import io.althing.store.auth.Caller;
 import io.althing.store.data.Limit;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -61,9 +62,15 @@ final class ConfigWatch implements StreamObserver<WatchConfigRequest> {
     @GuardedBy("this")
     private boolean isOver;
 
+    private final ScopeMemory memory = ScopeMemory.current();
+
     /// A watched namespace, with the version and the revision that the client has.
     private static final class Watched {
+        /// The estimated memory of a subscription, not counting the client's texts.
+        private static final int SUBSCRIPTION_BYTES = 1_024;
+
         final NamespaceId id;
+        final long sizeBytes;
         String version;
         long revision;
 
@@ -82,6 +89,7 @@ final class ConfigWatch implements StreamObserver<WatchConfigRequest> {
 
         Watched(NamespaceId id, WatchedConfig client) {
             this.id = id;
+            this.sizeBytes = SUBSCRIPTION_BYTES + 2L * client.getSerializedSize();
             this.version = client.getKnownVersion();
             this.revision = client.getKnownRevision();
             this.isKnown = revision > 0;
@@ -138,7 +146,9 @@ final class ConfigWatch implements StreamObserver<WatchConfigRequest> {
                 throw new IllegalArgumentException(
                         "a call can watch " + NAMESPACES_MAX + " namespaces: watch the others with another call");
             }
-            all.put(id, new Watched(id, each));
+            var watched = new Watched(id, each);
+            memory.hold(watched.sizeBytes);
+            all.put(id, watched);
         }
     }
 
@@ -147,6 +157,7 @@ final class ConfigWatch implements StreamObserver<WatchConfigRequest> {
         var removed = all.remove(id);
         if (removed != null) {
             removed.close();
+            memory.hold(-removed.sizeBytes);
         }
     }
 

@@ -43,7 +43,14 @@ public record ConfigClient(String id, String ip, String zone, SortedSet<String> 
 
     /// Returns whether all parts together have more than [#LENGTH_MAX] characters.
     public boolean isTooLong() {
-        int ofLabels = labels.stream().mapToInt(String::length).sum();
-        return id.length() + ip.length() + zone.length() + ofLabels > LENGTH_MAX;
+        return length() > LENGTH_MAX;
+    }
+
+    /// Returns how many characters all parts have together.
+    public int length() {
+        return id.length()
+                + ip.length()
+                + zone.length()
+                + labels.stream().mapToInt(String::length).sum();
     }
 }

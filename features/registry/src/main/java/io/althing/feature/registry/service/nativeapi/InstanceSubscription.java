@@ -6,6 +6,7 @@ import io.althing.api.v1.SubscribeResponse;
 import io.althing.feature.registry.state.InstanceChange;
 import io.althing.feature.registry.state.RegistryResponse.Reason;
 import io.althing.feature.registry.state.RegistryView;
+import io.althing.feature.registry.state.RequestLimits;
 import io.althing.feature.registry.state.datacenter.Datacenter;
 import io.althing.feature.registry.state.datacenter.RegistryLocation;
 import io.althing.platform.Datacenters;
@@ -112,8 +113,9 @@ final class InstanceSubscription implements StreamObserver<SubscribeRequest>, Ch
             subscribers.confirmed(group());
             return;
         }
-        if (request.getService().isEmpty()) {
-            fail(Reason.INVALID.because("the first request of a subscription must name a service"));
+        if (!RequestLimits.isName(request.getService())) {
+            fail(Reason.INVALID.because("the first request of a subscription must name a service, with 1 to 512"
+                    + " characters and no control characters"));
             return;
         }
         String datacenter = request.getDatacenter().toLowerCase(Locale.ROOT);
