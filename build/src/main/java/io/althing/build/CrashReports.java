@@ -15,7 +15,6 @@ final class CrashReports {
     private static final String FILES = "hs_err_pid*.log";
     private static final String FRAMES = "Native frames:";
     private static final int FRAMES_MAX = 25;
-    private static final int LINE_MAX = 160;
 
     private CrashReports() {}
 
@@ -41,7 +40,7 @@ final class CrashReports {
             return lines.dropWhile(line -> !line.startsWith(FRAMES))
                     .takeWhile(line -> !line.isBlank())
                     .limit(FRAMES_MAX)
-                    .map(line -> "  %s%n".formatted(line.substring(0, Math.min(LINE_MAX, line.length()))))
+                    .map(line -> "  %.160s%n".formatted(line))
                     .collect(Collectors.joining());
         }
     }

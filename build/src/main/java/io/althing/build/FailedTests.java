@@ -17,7 +17,6 @@ final class FailedTests {
     private static final Pattern TEST_FRAME = Pattern.compile("Test\\.(java|kt):");
 
     private static final int LINES_MAX = 60;
-    private static final int LINE_MAX = 300;
     private static final int FAILURES_MAX = 10;
     private static final int MESSAGE_LINES_MAX = 6;
     private static final int FRAMES_MAX = 3;
@@ -54,8 +53,7 @@ final class FailedTests {
         for (Failure failure : failures) {
             failure.lines.stream()
                     .limit(LINES_MAX / failures.size())
-                    .forEach(line ->
-                            text.append("  %s%n".formatted(line.substring(0, Math.min(LINE_MAX, line.length())))));
+                    .forEach(line -> text.append("  %.300s%n".formatted(line)));
         }
         return text.toString();
     }

@@ -10,9 +10,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.w3c.dom.Element;
-import org.w3c.dom.Node;
-import org.w3c.dom.NodeList;
 
 /// The Maven modules of a checkout, ordered so that each module comes after its dependencies.
 public record MavenModules(List<MavenModule> all) {
@@ -25,34 +22,23 @@ public record MavenModules(List<MavenModule> all) {
     /// Reads the root pom and those of its modules.
     public static MavenModules of(Path checkout) throws IOException {
         List<MavenModule> mavenModules = new ArrayList<>();
-        for (String folder : texts(pom(checkout), "modules", "module").toList()) {
+        for (String folder : Pom.read(checkout.resolve("pom.xml")).texts("/project/modules/module")) {
             mavenModules.add(module(checkout, folder));
         }
         return new MavenModules(List.copyOf(mavenModules));
     }
 
     private static MavenModule module(Path checkout, String folder) throws IOException {
-        Element pom = pom(checkout.resolve(folder));
-        List<Element> used = children(pom, "dependencies")
-                .flatMap(all -> children(all, "dependency"))
-                .filter(each -> text(each, "groupId").equals("io.althing"))
-                .toList();
-        Set<String> mainDependencies = used.stream()
-                .filter(each -> !text(each, "scope").equals("test"))
-                .map(each -> text(each, "artifactId"))
-                .collect(Collectors.toSet());
-        Set<String> dependencies = used.stream()
-                .map(each -> text(each, "artifactId") + (text(each, "type").equals("test-jar") ? TESTS : ""))
-                .collect(Collectors.toSet());
-        Set<String> reads = texts(pom, "properties", "tests.read")
+        Pom pom = Pom.read(checkout.resolve(folder).resolve("pom.xml"));
+        String own = "/project/dependencies/dependency[groupId='io.althing']";
+        Set<String> dependencies = new HashSet<>(pom.texts(own + "[not(type='test-jar')]/artifactId"));
+        pom.texts(own + "[type='test-jar']/artifactId").forEach(artifact -> dependencies.add(artifact + TESTS));
+        Set<String> reads = pom.texts("/project/properties/tests.read").stream()
                 .flatMap(names -> Stream.of(names.split("\\s+")))
                 .collect(Collectors.toSet());
         List<String> sources = new ArrayList<>(List.of("src/main/java", "src/test/java", "src/test/kotlin"));
         for (String tag : List.of("source", "root", "testSourceDirectory")) {
-            NodeList elements = pom.getElementsByTagName(tag);
-            for (int i = 0; i < elements.getLength(); i++) {
-                sources.add(elements.item(i).getTextContent().strip().replace("${project.basedir}/", ""));
-            }
+            pom.texts("//" + tag).forEach(source -> sources.add(source.replace("${project.basedir}/", "")));
         }
         Map<Boolean, List<String>> byIsMain = sources.stream()
                 .map(source -> Path.of(folder, source).normalize().toString())
@@ -60,46 +46,19 @@ public record MavenModules(List<MavenModule> all) {
                 .collect(Collectors.partitioningBy(source -> source.matches(".*/src/(main|simulation)/.*")));
         return new MavenModule(
                 folder,
-                text(pom, "artifactId"),
+                pom.text("/project/artifactId"),
                 dependencies,
-                mainDependencies,
+                new HashSet<>(pom.texts(own + "[not(scope='test')]/artifactId")),
                 reads,
                 byIsMain.getOrDefault(true, List.of()),
                 byIsMain.getOrDefault(false, List.of()),
-                texts(pom, "properties", "tests.plain.skip").anyMatch("true"::equals));
+                pom.text("/project/properties/tests.plain.skip").equals("true"));
     }
 
     /// Returns the modules that `./althing test` builds and tests without `--all`.
     MavenModules withoutExtended() {
         return new MavenModules(
                 all.stream().filter(module -> !module.isExtended()).toList());
-    }
-
-    private static Element pom(Path folder) throws IOException {
-        return Pom.read(folder.resolve("pom.xml")).xml().getDocumentElement();
-    }
-
-    private static Stream<Element> children(Element parent, String name) {
-        List<Element> found = new ArrayList<>();
-        for (Node each = parent.getFirstChild(); each != null; each = each.getNextSibling()) {
-            if (each instanceof Element element && element.getTagName().equals(name)) {
-                found.add(element);
-            }
-        }
-        return found.stream();
-    }
-
-    private static Stream<String> texts(Element parent, String list, String name) {
-        return children(parent, list)
-                .flatMap(all -> children(all, name))
-                .map(each -> each.getTextContent().strip());
-    }
-
-    private static String text(Element parent, String name) {
-        return children(parent, name)
-                .map(each -> each.getTextContent().strip())
-                .findFirst()
-                .orElse("");
     }
 
     /// Returns the modules whose tests may be affected by changes to these files. These are the

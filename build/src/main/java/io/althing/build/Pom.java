@@ -56,19 +56,15 @@ public record Pom(Path file, Document xml) {
     ///
     /// @throws IOException if neither the POM nor any parent lists a licence
     public List<Licence> licences() throws IOException {
-        try {
-            List<Licence> licences = new ArrayList<>();
-            for (Node each : XPATH.evaluateExpression("/project/licenses/license", xml, XPathNodes.class)) {
-                licences.add(new Licence(
-                        XPATH.evaluate("normalize-space(name)", each), XPATH.evaluate("normalize-space(url)", each)));
-            }
-            if (licences.isEmpty() && text("/project/parent").isEmpty()) {
-                throw new IOException(file + " names no licence, so the library must not be distributed");
-            }
-            return licences.isEmpty() ? parent().licences() : licences;
-        } catch (XPathExpressionException e) {
-            throw new IOException("cannot read " + file, e);
+        List<Licence> licences = new ArrayList<>();
+        for (int i = 1; i <= texts("/project/licenses/license").size(); i++) {
+            String licence = "/project/licenses/license[" + i + "]";
+            licences.add(new Licence(text(licence + "/name"), text(licence + "/url")));
         }
+        if (licences.isEmpty() && text("/project/parent").isEmpty()) {
+            throw new IOException(file + " names no licence, so the library must not be distributed");
+        }
+        return licences.isEmpty() ? parent().licences() : licences;
     }
 
     private Pom parent() throws IOException {
@@ -91,8 +87,17 @@ public record Pom(Path file, Document xml) {
 
     /// Returns the text of the element at an XPath, or an empty string if there is none.
     public String text(String path) {
+        return texts(path).stream().findFirst().orElse("");
+    }
+
+    /// Returns the texts of all elements at an XPath, with normalized white space.
+    public List<String> texts(String path) {
         try {
-            return XPATH.evaluate("normalize-space(" + path + ")", xml);
+            List<String> texts = new ArrayList<>();
+            for (Node each : XPATH.evaluateExpression(path, xml, XPathNodes.class)) {
+                texts.add(each.getTextContent().strip().replaceAll("\\s+", " "));
+            }
+            return texts;
         } catch (XPathExpressionException e) {
             throw new IllegalArgumentException(path + " is not an XPath", e);
         }

@@ -16,7 +16,6 @@ import javax.xml.stream.XMLStreamReader;
 final class TestReports {
     private static final int FAILURES_MAX = 10;
     private static final int OUTPUT_LINES_MAX = 40;
-    private static final int LINE_MAX = 300;
 
     /// A test that has failed.
     ///
@@ -110,8 +109,7 @@ final class TestReports {
                             "The last output of %s; all of it is in %s:%n".formatted(failure.test(), failure.report()));
                     failure.output().stream()
                             .skip(Math.max(0, failure.output().size() - OUTPUT_LINES_MAX))
-                            .forEach(line -> text.append(
-                                    "  %s%n".formatted(line.substring(0, Math.min(LINE_MAX, line.length())))));
+                            .forEach(line -> text.append("  %.300s%n".formatted(line)));
                 });
         return text.toString();
     }

@@ -26,7 +26,7 @@ class CentralBundleTest {
     void aPomGetsOnlyTheElementsThatItLacks() throws IOException {
         Pom pom = described(Optional.of("https://example.org/shop"));
 
-        assertThat(pom.text("count(/project/name)")).isEqualTo("1");
+        assertThat(pom.texts("/project/name")).hasSize(1);
         assertThat(pom.text("/project/name")).isEqualTo("The shop");
         assertThat(pom.text("/project/description")).contains("shop");
         assertThat(pom.text("/project/url")).isEqualTo("https://example.org/shop");
@@ -35,7 +35,7 @@ class CentralBundleTest {
 
     @Test
     void noAddressIsInvented() throws IOException {
-        assertThat(described(Optional.empty()).text("count(//url | //scm)")).isEqualTo("0");
+        assertThat(described(Optional.empty()).texts("//url | //scm")).isEmpty();
     }
 
     @Test
