@@ -92,7 +92,7 @@ public final class Chaos implements AutoCloseable {
                 chaosOptions.members(),
                 chaosOptions.upgradeFrom().map(ServerProgram::in).orElse(serverProgram),
                 hostCapabilities.hasDisks,
-                hostCapabilities.clocks(),
+                hostCapabilities.clocks,
                 chaosOptions.electionMillis(),
                 List.of());
         chaosCluster.upgradeProgram(serverProgram);

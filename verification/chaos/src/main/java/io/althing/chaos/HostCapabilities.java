@@ -11,9 +11,8 @@ import java.util.List;
 /// Determines which of the selected kinds of faults this machine can inject. For example, disk
 /// faults need root, and clock jumps need libfaketime.
 final class HostCapabilities {
-    private final Path root;
     final boolean hasDisks;
-    private final boolean hasClocks;
+    final WallClocks clocks;
 
     /// Selected kinds that this machine supports.
     final List<FaultKind> kinds = new ArrayList<>();
@@ -21,12 +20,12 @@ final class HostCapabilities {
     /// One message for each selected kind that is skipped, which names the missing requirement.
     final List<String> missing = new ArrayList<>();
 
-    HostCapabilities(Path root, List<FaultKind> selected) {
-        this.root = root;
+    HostCapabilities(Path root, List<FaultKind> selected) throws IOException {
         String diskLack = needs(selected, FaultKind.Needs.DISK) ? LoopDeviceDisk.unavailableReason(root) : "";
         String clockLack = needs(selected, FaultKind.Needs.CLOCK) ? WallClocks.unavailableReason() : "";
         this.hasDisks = needs(selected, FaultKind.Needs.DISK) && diskLack.isEmpty();
-        this.hasClocks = needs(selected, FaultKind.Needs.CLOCK) && clockLack.isEmpty();
+        boolean hasClocks = needs(selected, FaultKind.Needs.CLOCK) && clockLack.isEmpty();
+        this.clocks = hasClocks ? WallClocks.shiftable(root) : WallClocks.ofMachine(root);
         for (FaultKind kind : selected) {
             String lack = switch (kind.needs()) {
                 case NOTHING -> "";
@@ -43,9 +42,5 @@ final class HostCapabilities {
 
     private static boolean needs(List<FaultKind> selected, FaultKind.Needs needs) {
         return selected.stream().anyMatch(kind -> kind.needs() == needs);
-    }
-
-    WallClocks clocks() throws IOException {
-        return hasClocks ? WallClocks.shiftable(root) : WallClocks.ofMachine(root);
     }
 }

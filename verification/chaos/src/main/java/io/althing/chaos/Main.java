@@ -1,6 +1,7 @@
 package io.althing.chaos;
 
 import io.althing.chaos.judge.JudgeLoad;
+import io.althing.chaos.judge.JudgeProcess;
 import io.althing.chaos.judge.PlantedFaults;
 import io.althing.chaos.lock.LockClient;
 import io.althing.chaos.soak.Soak;
@@ -52,12 +53,13 @@ public final class Main {
         }
     }
 
+    @SuppressWarnings("ClosingStandardOutputStreams") // The run prints to System.out, but does not close it.
     private static int prepareAndRun(ChaosOptions chaosOptions) throws IOException {
         ServerProgram program = ServerProgram.ofProperty();
         Optional<Patch> plant = chaosOptions.plant().map(PlantedFaults::named);
         if (chaosOptions.load().isJudged()) {
             System.out.println("building the judge with Go; the first build takes some minutes");
-            JudgeLoad.build();
+            JudgeProcess.build();
         }
         Path root = Files.createTempDirectory("althing-chaos");
         if (plant.isPresent()) {
@@ -65,10 +67,14 @@ public final class Main {
             Path original = Path.of(System.getProperty("althing.program", "programs/server/target/althing"));
             program = PlantedFaults.program(plant.get(), CHECKOUT, original, root.resolve("planted"));
         }
-        return run(
-                chaosOptions,
-                chaosOptions.load().isJudged() ? JudgeLoad.tuned(program, chaosOptions.kinds()) : program,
-                root);
+        if (chaosOptions.load().isJudged()) {
+            program = JudgeLoad.tuned(program, chaosOptions.kinds());
+        }
+        try (Chaos chaos = new Chaos(chaosOptions, root, program, System.out::println)) {
+            // A shutdown hook, so that no process, mount or file remains after a signal.
+            Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(chaos::close));
+            return chaos.run().isGood() ? 0 : FAILED;
+        }
     }
 
     @SuppressWarnings("ClosingStandardOutputStreams") // The run prints to System.out, but does not close it.
@@ -76,15 +82,6 @@ public final class Main {
         try (Soak soak = new Soak(options.duration(), options.chart(), CHECKOUT, System.out::println)) {
             Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(soak::close));
             return soak.run() ? 0 : FAILED;
-        }
-    }
-
-    @SuppressWarnings("ClosingStandardOutputStreams") // The run prints to System.out, but does not close it.
-    private static int run(ChaosOptions chaosOptions, ServerProgram serverProgram, Path root) throws IOException {
-        try (Chaos chaos = new Chaos(chaosOptions, root, serverProgram, System.out::println)) {
-            // A shutdown hook, so that no process, mount or file remains after a signal.
-            Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(chaos::close));
-            return chaos.run().isGood() ? 0 : FAILED;
         }
     }
 }

@@ -3,23 +3,20 @@ package io.althing.chaos.cluster;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /// Routes all traffic between members through proxies, so that network faults can be injected. Each
 /// member has a proxy, and other members know only the proxy's address. Each direction between two
 /// members is a route with its own [NetworkConditions].
 public final class NetworkProxy implements AutoCloseable {
     private final List<MemberProxy> memberProxies = new ArrayList<>();
-    private final List<List<ProxyRoute>> proxyRoutes = new ArrayList<>();
+    private final Map<List<Integer>, ProxyRoute> proxyRoutes = new ConcurrentHashMap<>();
 
     /// Starts a proxy for each member.
     ///
     /// @param hiddenPorts the ports on which the members really listen, by member index
     public NetworkProxy(List<Integer> hiddenPorts) throws IOException {
-        for (int from = 0; from < hiddenPorts.size(); from++) {
-            List<ProxyRoute> row = new ArrayList<>();
-            hiddenPorts.forEach(any -> row.add(new ProxyRoute()));
-            proxyRoutes.add(row);
-        }
         try {
             for (int port : hiddenPorts) {
                 int to = memberProxies.size();
@@ -46,7 +43,7 @@ public final class NetworkProxy implements AutoCloseable {
     }
 
     ProxyRoute route(int from, int to) {
-        return proxyRoutes.get(from).get(to);
+        return proxyRoutes.computeIfAbsent(List.of(from, to), _ -> new ProxyRoute());
     }
 
     /// Sets the conditions for the traffic from one member to another. They also apply to existing

@@ -61,10 +61,7 @@ final class ProxyStream {
 
     /// Called when the network conditions have changed.
     void conditionsChanged() {
-        Thread thread = waiting;
-        if (thread != null) {
-            LockSupport.unpark(thread);
-        }
+        LockSupport.unpark(waiting);
     }
 
     private void read() {
@@ -132,14 +129,9 @@ final class ProxyStream {
                 }
                 out.write(piece.bytes);
             }
-        } catch (IOException | InterruptedException e) {
+        } catch (IOException | InterruptedException _) {
             // One end has closed, so close the other.
-            isOver = true;
         }
-        end();
-    }
-
-    private void end() {
         isOver = true;
         proxyRoute.remove(this);
         hangUp.run();

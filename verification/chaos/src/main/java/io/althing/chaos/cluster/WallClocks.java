@@ -7,6 +7,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Shifts the wall clocks of member processes with libfaketime. Their monotonic clocks are not
@@ -34,20 +35,18 @@ public final class WallClocks {
     ///
     /// @throws IOException if libfaketime is not installed; see [#unavailableReason]
     public static WallClocks shiftable(Path folder) throws IOException {
-        for (String place : PLACES) {
-            if (Files.exists(Path.of(place))) {
-                return new WallClocks(Path.of(place), Files.createDirectories(folder));
-            }
-        }
-        throw new IOException(unavailableReason());
+        Path library = findLibrary().orElseThrow(() -> new IOException(unavailableReason()));
+        return new WallClocks(library, Files.createDirectories(folder));
+    }
+
+    private static Optional<Path> findLibrary() {
+        return PLACES.stream().map(Path::of).filter(Files::exists).findFirst();
     }
 
     /// Returns the reason why clocks cannot be shifted on this machine, or an empty string if they
     /// can.
     public static String unavailableReason() {
-        return PLACES.stream().anyMatch(place -> Files.exists(Path.of(place)))
-                ? ""
-                : "needs libfaketime (Debian: apt-get install libfaketime)";
+        return findLibrary().isPresent() ? "" : "needs libfaketime (Debian: apt-get install libfaketime)";
     }
 
     private Path file(int member) {

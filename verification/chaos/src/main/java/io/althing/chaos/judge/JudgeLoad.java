@@ -45,7 +45,7 @@ public final class JudgeLoad implements ClientLoad {
     private final long[] totals = new long[COUNTED.size()];
     private int rounds;
 
-    /// Starts the judge, which [#build] has built, and adds flags to the members.
+    /// Starts the judge, which [JudgeProcess#build] has built, and adds flags to the members.
     public JudgeLoad(
             LoadKind kind,
             ChaosCluster chaosCluster,
@@ -65,11 +65,6 @@ public final class JudgeLoad implements ClientLoad {
             addresses.add(isEtcd ? configureEtcd(member) : configureProtocol(member, kind.label()));
         }
         this.judge = new JudgeProcess(kind.label(), addresses, root);
-    }
-
-    /// Builds the judge with Go, unless it is current.
-    public static void build() throws IOException {
-        JudgeProcess.build();
     }
 
     /// Returns the program with the options for these loads. If members restart, the second JIT
@@ -123,8 +118,7 @@ public final class JudgeLoad implements ClientLoad {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        availabilityProbe.stop();
-        availabilityProbe.forget();
+        availabilityProbe.stopAndForget();
         return new Round();
     }
 

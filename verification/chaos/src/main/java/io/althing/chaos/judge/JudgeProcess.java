@@ -13,7 +13,7 @@ import java.util.concurrent.TimeoutException;
 
 /// The running Go program with the clients and the checker. Its file `main.go` describes the
 /// commands.
-final class JudgeProcess implements AutoCloseable {
+public final class JudgeProcess implements AutoCloseable {
     private static final Path CHECKOUT =
             Path.of(System.getProperty("althing.sources", ".")).toAbsolutePath();
     private static final Path PROGRAM = CHECKOUT.resolve("target/judges/chaos-judge");
@@ -36,7 +36,7 @@ final class JudgeProcess implements AutoCloseable {
     }
 
     /// Builds the program unless it is current.
-    static void build() throws IOException {
+    public static void build() throws IOException {
         Path go = ForeignPrograms.lookUp("go")
                 .orElseThrow(() -> new IOException("this load needs Go: install it, and put it on the PATH"));
         ChildProgram.of(go, "build", "-buildvcs=false", "-o", PROGRAM.toString(), ".")

@@ -152,8 +152,7 @@ public final class KeyTransactionLoad implements ClientLoad {
         isWorking = false;
         Polling.await("the clients stop", LIMIT, () -> threads.stream().noneMatch(Thread::isAlive));
         threads.clear();
-        availabilityProbe.stop();
-        availabilityProbe.forget();
+        availabilityProbe.stopAndForget();
         // Wait until the deadlines of all commits in flight have passed, so that none takes effect during the
         // check.
         LockSupport.parkNanos(Duration.ofSeconds(5).toNanos());

@@ -55,13 +55,14 @@ public final class AvailabilityProbe implements AutoCloseable {
     /// Stops sending requests, and waits until all requests in flight have ended.
     ///
     /// @throws AssertionError if they do not end in time
-    public void stop() {
+    void stop() {
         recorder.execute(recorder::stop);
         Polling.await("all calls have ended", QUIET_LIMIT, () -> recorder.call(recorder::isQuiet));
     }
 
-    /// Drops the recorded calls, for loads that do not check them.
-    public void forget() {
+    /// Works like [#stop], and then drops the recorded calls, for loads that do not check them.
+    public void stopAndForget() {
+        stop();
         recorder.call(recorder::takeCalls);
     }
 

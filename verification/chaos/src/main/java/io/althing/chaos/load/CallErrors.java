@@ -1,5 +1,6 @@
 package io.althing.chaos.load;
 
+import com.google.common.base.Throwables;
 import io.althing.simulation.workload.RecordedCall;
 import io.althing.store.command.CommandResult;
 import io.grpc.Status;
@@ -26,21 +27,11 @@ final class CallErrors {
     }
 
     static RecordedCall.Ending of(Throwable error) {
-        Status status = Status.fromThrowable(error);
-        boolean isRefused = switch (status.getCode()) {
+        boolean isRefused = switch (Status.fromThrowable(error).getCode()) {
             case INVALID_ARGUMENT, RESOURCE_EXHAUSTED, FAILED_PRECONDITION -> true;
             // If the connection could not be opened, the request reached no member.
-            default -> isUnreached(status.getCause());
+            default -> Throwables.getCausalChain(error).stream().anyMatch(ConnectException.class::isInstance);
         };
         return isRefused ? RecordedCall.Ending.REFUSED : RecordedCall.Ending.UNKNOWN;
-    }
-
-    private static boolean isUnreached(@Nullable Throwable cause) {
-        for (Throwable each = cause; each != null; each = each.getCause()) {
-            if (each instanceof ConnectException) {
-                return true;
-            }
-        }
-        return false;
     }
 }

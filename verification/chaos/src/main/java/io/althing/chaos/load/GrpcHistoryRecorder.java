@@ -126,12 +126,8 @@ final class GrpcHistoryRecorder {
 
         @Override
         public void events(List<KeyEvent> keyEvents, long revision) {
+            // The history is built from events only, so a progress notification changes nothing.
             take(this, keyEvents);
-        }
-
-        @Override
-        public void progress(long revision) {
-            // The history is built from events only, so progress notifications are ignored.
         }
 
         @Override

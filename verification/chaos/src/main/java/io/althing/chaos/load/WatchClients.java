@@ -107,16 +107,9 @@ final class WatchClients {
 
         @Override
         public void events(List<KeyEvent> keyEvents, long revision) {
-            if (recordedWatch != null) {
-                recordedWatch.add(keyEvents, revision);
-            }
-        }
-
-        @Override
-        public void progress(long revision) {
             // Ignore a progress notification for a revision before the watch's start revision.
-            if (recordedWatch != null && revision >= recordedWatch.from) {
-                recordedWatch.add(List.of(), revision);
+            if (recordedWatch != null && (!keyEvents.isEmpty() || revision >= recordedWatch.from)) {
+                recordedWatch.add(keyEvents, revision);
             }
         }
 

@@ -15,11 +15,9 @@ import java.util.List;
 final class WatchConnection implements StreamObserver<WatchResponse> {
     /// Receives the events of a watcher.
     interface Listener {
-        /// Called with new events. `revision` is the revision of the last of them.
+        /// Called when all events up to `revision` have been delivered. A progress notification has
+        /// no events.
         void events(List<KeyEvent> keyEvents, long revision);
-
-        /// Called when all events up to `revision` have been delivered.
-        void progress(long revision);
 
         /// Called when the watch was canceled because its next events are compacted. No revision
         /// after `revision` is compacted.
@@ -93,7 +91,7 @@ final class WatchConnection implements StreamObserver<WatchResponse> {
                 listener.ended();
             }
         } else if (keyEvents.isEmpty()) {
-            listener.progress(response.getHeader().getRevision());
+            listener.events(keyEvents, response.getHeader().getRevision());
         } else {
             listener.events(keyEvents, keyEvents.getLast().pair().modRevision());
         }

@@ -39,10 +39,6 @@ public enum ContendedResource {
         return valueOf(word.toUpperCase(Locale.ROOT));
     }
 
-    public ResourceType kind() {
-        return resourceType;
-    }
-
     /// Returns a request for the whole resource: all permits of the semaphore, or otherwise
     /// exclusive access.
     public ResourceRequest whole() {

@@ -84,8 +84,7 @@ public final class LockLoad implements ClientLoad {
     public ClientHistory quiesce() {
         lockClientProcesses.quiesce();
         Polling.await("no lock is held or requested", LIMIT, this::isNothingHeld);
-        availabilityProbe.stop();
-        availabilityProbe.forget();
+        availabilityProbe.stopAndForget();
         chaosCluster.awaitEqualStates(LIMIT);
         MemberProcess witness = chaosCluster.members().getLast();
         LockEvents lockEvents = read(witness);

@@ -6,6 +6,7 @@ import io.althing.client.messaging.ReceivedMessage;
 import io.althing.client.messaging.Topic;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
@@ -28,7 +29,7 @@ final class MessageConsumers implements AutoCloseable {
 
     private final Topic topic;
     private volatile boolean isOver;
-    private List<ProcessedMessage> receipts = new ArrayList<>();
+    private final List<ProcessedMessage> receipts = Collections.synchronizedList(new ArrayList<>());
 
     MessageConsumers(Topic topic) {
         this.topic = topic;
@@ -67,26 +68,23 @@ final class MessageConsumers implements AutoCloseable {
     private boolean process(String group, ReceivedMessage message) {
         long number = Long.parseLong(message.text());
         boolean isRejected = group.equals(POLLING) && message.attempt() == 1 && number % REJECTED == 0;
-        ProcessedMessage receipt = new ProcessedMessage(
+        receipts.add(new ProcessedMessage(
                 group,
                 number,
                 message.queue(),
                 message.offset(),
                 message.attempt(),
                 System.currentTimeMillis(),
-                isRejected);
-        synchronized (this) {
-            receipts.add(receipt);
-        }
+                isRejected));
         return !isRejected;
     }
 
-    synchronized List<ProcessedMessage> all() {
+    List<ProcessedMessage> all() {
         return List.copyOf(receipts);
     }
 
-    synchronized void forget() {
-        receipts = new ArrayList<>();
+    void forget() {
+        receipts.clear();
     }
 
     @Override

@@ -79,8 +79,7 @@ public final class TopicLoad implements ClientLoad {
     @Override
     public ClientHistory quiesce() {
         producers.stop();
-        availabilityProbe.stop();
-        availabilityProbe.forget();
+        availabilityProbe.stopAndForget();
         // A timeout is not an error here, because the check of the history names the missing messages.
         Polling.isTrueWithin(LIMIT, () -> history(Set.of()).isComplete() && isNothingLeft());
         MessageHistory messageHistory = history(keys());

@@ -5,6 +5,7 @@ import io.althing.feature.coordination.state.CoordinationQueries;
 import io.althing.feature.coordination.state.CoordinationRequest;
 import io.althing.feature.coordination.state.OwnerId;
 import io.althing.feature.coordination.state.ResourceRequest;
+import io.althing.feature.coordination.state.ResourceType;
 import io.althing.platform.feature.Features;
 import io.althing.store.Store;
 import io.althing.store.command.Command;
@@ -76,7 +77,6 @@ final class LockScenario {
     }
 
     static ResourceRequest permits(int permits) {
-        return new ResourceRequest(
-                ContendedResource.SEMAPHORE.kind(), Bytes.utf8(ContendedResource.SEMAPHORE.label()), permits);
+        return new ResourceRequest(ResourceType.SEMAPHORE, Bytes.utf8(ContendedResource.SEMAPHORE.label()), permits);
     }
 }
