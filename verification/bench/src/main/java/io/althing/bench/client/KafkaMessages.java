@@ -32,16 +32,12 @@ final class KafkaMessages implements MessageClient {
 
     KafkaMessages(List<String> brokers) throws IOException {
         this.servers = String.join(",", brokers);
-        createTopic(brokers);
-        this.producer = new KafkaProducer<>(
-                Map.of("bootstrap.servers", servers), new ByteArraySerializer(), new ByteArraySerializer());
-    }
-
-    private static void createTopic(List<String> brokers) throws IOException {
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", String.join(",", brokers)))) {
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", servers))) {
             var topic = new NewTopic(TOPIC, 1, (short) brokers.size());
             Futures.getChecked(admin.createTopics(List.of(topic)).all(), IOException.class);
         }
+        this.producer = new KafkaProducer<>(
+                Map.of("bootstrap.servers", servers), new ByteArraySerializer(), new ByteArraySerializer());
     }
 
     @Override

@@ -11,6 +11,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.Locale;
+import java.util.function.ObjIntConsumer;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -20,11 +21,6 @@ import org.jspecify.annotations.Nullable;
 public final class LeanHttpClient implements Closeable {
     private static final int BUFFER_BYTES = 16 << 10;
     private static final int ERROR_CHARACTERS_MAX = 400;
-
-    /// Receives the body of a response, piece by piece.
-    public interface BodyReader {
-        void take(byte[] bytes, int length);
-    }
 
     private final Socket plain;
     private final Socket socket;
@@ -96,10 +92,11 @@ public final class LeanHttpClient implements Closeable {
         return length;
     }
 
-    /// Reads the body of a response, and passes it to the reader.
+    /// Reads the body of a response, and passes it to the reader piece by piece, each as a buffer
+    /// and a length.
     ///
     /// @param length the value that [#begin] returned
-    public void read(long length, BodyReader reader) throws IOException {
+    public void read(long length, ObjIntConsumer<byte[]> reader) throws IOException {
         if (length >= 0) {
             pass(length, reader);
             return;
@@ -110,13 +107,13 @@ public final class LeanHttpClient implements Closeable {
         }
     }
 
-    private void pass(long length, BodyReader reader) throws IOException {
+    private void pass(long length, ObjIntConsumer<byte[]> reader) throws IOException {
         for (long left = length; left > 0; ) {
             int count = in.read(buffer, 0, (int) Math.min(left, buffer.length));
             if (count < 0) {
                 throw new EOFException("the server has closed the connection");
             }
-            reader.take(buffer, count);
+            reader.accept(buffer, count);
             left -= count;
         }
     }

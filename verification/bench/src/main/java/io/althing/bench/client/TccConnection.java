@@ -86,7 +86,7 @@ public final class TccConnection implements AutoCloseable {
     private <R extends AbstractResultMessage> R call(AbstractMessage request, Class<R> type) throws IOException {
         send(REQUEST, ++lastId, request);
         while (true) {
-            // Read a frame with the same layout that frame() writes.
+            // Read a frame with the same layout that send() writes.
             in.skipNBytes(3);
             int frameBytes = in.readInt();
             int headBytes = in.readShort();
@@ -119,14 +119,10 @@ public final class TccConnection implements AutoCloseable {
     }
 
     private void send(byte type, int id, AbstractMessage message) throws IOException {
-        socket.getOutputStream().write(frame(type, id, message));
-    }
-
-    private static byte[] frame(byte type, int id, AbstractMessage message) {
         byte[] body = SERIALIZER.serialize(message);
         ByteBuffer frame = ByteBuffer.allocate(HEAD_BYTES + body.length);
         frame.putShort(MAGIC).put(VERSION).putInt(frame.capacity()).putShort(HEAD_BYTES);
         frame.put(type).put(SERIALIZATION).put(NO_COMPRESSION).putInt(id).put(body);
-        return frame.array();
+        socket.getOutputStream().write(frame.array());
     }
 }

@@ -3,7 +3,6 @@ package io.althing.bench.harness;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.Stream;
 
 /// The CPU time of all processors since the machine started, as reported by Linux.
 ///
@@ -19,9 +18,7 @@ public record ProcessorTime(long ticks, long stolenTicks) {
     private static final int STOLEN = 7;
 
     public static ProcessorTime now() throws IOException {
-        try (Stream<String> lines = Files.lines(STAT)) {
-            return of(lines.findFirst().orElse(""));
-        }
+        return of(Files.readAllLines(STAT).getFirst());
     }
 
     /// Parses the first line of `/proc/stat`: the word `cpu`, followed by the ticks of each kind.

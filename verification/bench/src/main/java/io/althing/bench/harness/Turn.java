@@ -134,7 +134,11 @@ public record Turn(
 
     /// Returns random bytes, so that no system gains from compression.
     public byte[] randomValue() {
-        byte[] value = new byte[count(VALUE_BYTES)];
+        return randomBytes(count(VALUE_BYTES));
+    }
+
+    public static byte[] randomBytes(int length) {
+        byte[] value = new byte[length];
         ThreadLocalRandom.current().nextBytes(value);
         return value;
     }

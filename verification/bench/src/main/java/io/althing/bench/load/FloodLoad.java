@@ -26,7 +26,6 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -124,8 +123,7 @@ record FloodLoad(Turn turn) {
 
     /// Uses `publishTo`, because the SDK would batch calls of `publish` into a few requests.
     private Flow messages(List<Althing> clients, int bytes, int divisor) {
-        byte[] body = new byte[bytes];
-        ThreadLocalRandom.current().nextBytes(body);
+        byte[] body = Turn.randomBytes(bytes);
         return flood(
                 divisor,
                 client -> clients.get(client % clients.size())

@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -45,9 +44,7 @@ public final class HttpTraffic {
     }
 
     private static String randomText(int length) {
-        byte[] bytes = new byte[length / 2];
-        ThreadLocalRandom.current().nextBytes(bytes);
-        return HexFormat.of().formatHex(bytes);
+        return HexFormat.of().formatHex(Turn.randomBytes(length / 2));
     }
 
     private static Request requests(

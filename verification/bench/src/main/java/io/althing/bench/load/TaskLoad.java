@@ -2,6 +2,7 @@ package io.althing.bench.load;
 
 import static io.althing.bench.harness.LoadSetting.SECONDS;
 
+import com.google.common.io.Resources;
 import io.althing.bench.harness.Load;
 import io.althing.bench.harness.Turn;
 import io.althing.testkit.process.ChildProgram;
@@ -9,11 +10,9 @@ import io.althing.testkit.process.ServerProgram;
 import io.althing.testkit.tasks.RayHead;
 import io.althing.testkit.tasks.TaskProcesses;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 
 /// Runs [TaskDriver] on one node with all processors: an agent of Althing, or a head node of Ray.
 final class TaskLoad implements Load {
@@ -23,9 +22,7 @@ final class TaskLoad implements Load {
         String file = main.replace('.', '/') + ".class";
         Path code = turn.folder().resolve("code");
         Files.createDirectories(code.resolve(file).getParent());
-        try (InputStream in = Objects.requireNonNull(TaskDriver.class.getResourceAsStream("/" + file))) {
-            Files.copy(in, code.resolve(file));
-        }
+        Files.write(code.resolve(file), Resources.toByteArray(Resources.getResource(TaskDriver.class, "/" + file)));
         String millis = Long.toString(Math.round(1e3 * turn.get(SECONDS)));
         int cpus = Runtime.getRuntime().availableProcessors();
         ChildProgram driver;

@@ -31,8 +31,6 @@ final class ConfigurationLoad implements AutoCloseable {
     private static final Duration LONG_DELAY = Duration.ofSeconds(1);
 
     private final ConfigurationSystem old;
-    private final StoreClient source;
-    private final StoreClient target;
     private final int probe;
     private final int rateMax;
     private final Semaphore sourceRequests = new Semaphore(SOURCE_REQUESTS_MAX, true);
@@ -52,39 +50,22 @@ final class ConfigurationLoad implements AutoCloseable {
     /// @param rateMax the writes a second that the load offers
     ConfigurationLoad(ConfigurationSystem old, int items, int rateMax) {
         this.old = old;
-        this.source = old.client(false);
-        this.target = old.client(true);
         this.probe = items;
         this.rateMax = rateMax;
         this.rate = rateMax;
     }
 
-    /// A write to one side.
-    private interface Write {
-        void run(int item, @Nullable String value) throws IOException;
-    }
-
-    StoreClient source() {
-        return client(source, (item, value) -> {
-            sourceRequests.acquireUninterruptibly();
-            try {
-                // The deletion of an absent item writes nothing, so a closed source would not reject it.
-                if (value == null && hasSwitched && old.isClosed()) {
-                    throw new StoreClient.Refused("the source is closed");
-                }
-                source.write(item, value);
-            } finally {
-                sourceRequests.release();
+    private void writeToSource(int item, @Nullable String value) throws IOException {
+        sourceRequests.acquireUninterruptibly();
+        try {
+            // The deletion of an absent item writes nothing, so a closed source would not reject it.
+            if (value == null && hasSwitched && old.isClosed()) {
+                throw new StoreClient.Refused("the source is closed");
             }
-        });
-    }
-
-    StoreClient target() {
-        return client(target, (item, value) -> {
-            awaitTurn();
-            target.write(item, value);
-            hasSwitched = true;
-        });
+            old.write(false, item, value);
+        } finally {
+            sourceRequests.release();
+        }
     }
 
     private void awaitTurn() {
@@ -96,12 +77,18 @@ final class ConfigurationLoad implements AutoCloseable {
         targetTurn.release();
     }
 
-    private static StoreClient client(StoreClient side, Write write) {
-        return new ConfigurationSystem.Client() {
+    StoreClient client(boolean inCluster) {
+        return new StoreClient() {
             @Override
             public long write(int item, @Nullable String value) throws IOException {
                 try {
-                    write.run(item, value);
+                    if (inCluster) {
+                        awaitTurn();
+                        old.write(true, item, value);
+                        hasSwitched = true;
+                    } else {
+                        writeToSource(item, value);
+                    }
                     return 0;
                 } catch (Refused e) {
                     LockSupport.parkNanos(AFTER_REFUSAL.toNanos());
@@ -111,20 +98,33 @@ final class ConfigurationLoad implements AutoCloseable {
 
             @Override
             public Map<String, String> folder(int first) throws IOException {
-                return side.folder(first);
+                return old.readFolder(inCluster, first);
             }
 
             @Override
             public Map<String, String> read(int item) throws IOException {
-                return side.read(item);
+                return old.readItem(inCluster, item);
             }
+
+            @Override
+            public void fill(int from, int to, String value) throws IOException {
+                throw new IOException("the source is filled in its database");
+            }
+
+            @Override
+            public Lock lock() throws IOException {
+                throw new IOException("configuration has no locks");
+            }
+
+            @Override
+            public void close() {}
         };
     }
 
     /// Returns whether a side rejects a write because it is read-only.
     boolean isReadOnly(boolean inCluster) throws IOException {
         try {
-            (inCluster ? target : source).write(inCluster ? probe : 0, "rejected");
+            old.write(inCluster, inCluster ? probe : 0, "rejected");
             return false;
         } catch (StoreClient.Refused _) {
             return true;
@@ -142,7 +142,7 @@ final class ConfigurationLoad implements AutoCloseable {
             for (long count = 0; !isClosed; count++) {
                 LockSupport.parkNanos(PROBE_PERIOD.toNanos());
                 try {
-                    target.write(probe, "probe" + count);
+                    old.write(true, probe, "probe" + count);
                     awaitCopy("probe" + count);
                 } catch (StoreClient.Refused _) {
                     return;
@@ -169,7 +169,8 @@ final class ConfigurationLoad implements AutoCloseable {
         return Polling.isTrueWithin(
                 limit,
                 PROBE_POLL,
-                () -> ConfigurationSystem.succeeds(() -> source.read(probe).containsValue(value)));
+                () -> ConfigurationSystem.succeeds(
+                        () -> old.readItem(false, probe).containsValue(value)));
     }
 
     @Override

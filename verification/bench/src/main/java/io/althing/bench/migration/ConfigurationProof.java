@@ -69,7 +69,7 @@ final class ConfigurationProof {
             old.start(items);
             old.createExamples();
             var clients = new ConfigurationLoad(old, items, rate);
-            var load = new WriteLoad(clients.source(), clients.target(), items, rate);
+            var load = new WriteLoad(clients.client(false), clients.client(true), items, rate);
             try (clients;
                     load) {
                 check(old, load);
@@ -79,8 +79,8 @@ final class ConfigurationProof {
             awaitFollower(althing);
             // Its own comparison in the background would only slow the checks down.
             Objects.requireNonNull(follower).kill();
-            load.check(old.client(false), "in the source");
-            load.check(old.client(true), "in the cluster");
+            load.check(clients.client(false), "in the source");
+            load.check(clients.client(true), "in the cluster");
             violations.addAll(load.violations());
             log.accept("acknowledged writes: " + load.writes());
             log.accept("lost or revived writes, and other violations: " + violations.size());

@@ -27,9 +27,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.Lock;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// A real Nacos or Apollo on MariaDB, with the clients and the examples for a [ConfigurationProof].
 abstract class ConfigurationSystem implements AutoCloseable {
@@ -61,22 +61,6 @@ abstract class ConfigurationSystem implements AutoCloseable {
     static String padded(int number) {
         String digits = Integer.toString(number);
         return "0".repeat(Math.max(0, 6 - digits.length())) + digits;
-    }
-
-    /// Implements what a client of configuration does not need.
-    interface Client extends StoreClient {
-        @Override
-        default void fill(int from, int to, String value) throws IOException {
-            throw new IOException("the source is filled in its database");
-        }
-
-        @Override
-        default Lock lock() throws IOException {
-            throw new IOException("configuration has no locks");
-        }
-
-        @Override
-        default void close() {}
     }
 
     final Path folder;
@@ -126,7 +110,16 @@ abstract class ConfigurationSystem implements AutoCloseable {
     /// Returns the value of `--from`.
     abstract String address();
 
-    abstract StoreClient client(boolean inCluster);
+    /// Writes an item, or deletes it if the value is null.
+    abstract void write(boolean inCluster, int item, @Nullable String value) throws IOException;
+
+    /// Works like [StoreClient#folder].
+    abstract Map<String, String> readFolder(boolean inCluster, int first) throws IOException;
+
+    /// Works like [StoreClient#read].
+    Map<String, String> readItem(boolean inCluster, int item) throws IOException {
+        return readFolder(inCluster, item - item % 100);
+    }
 
     /// Creates gray releases and the system's other special cases in the source.
     abstract void createExamples() throws IOException;

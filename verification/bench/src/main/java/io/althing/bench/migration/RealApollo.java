@@ -185,29 +185,21 @@ final class RealApollo extends ConfigurationSystem {
     }
 
     @Override
-    StoreClient client(boolean inCluster) {
-        return new Client() {
-            @Override
-            public long write(int item, @Nullable String value) throws IOException {
-                synchronized (locks.get(item / 100 % locks.size())) {
-                    set(inCluster, Place.of(item), "key" + item % 100, value);
-                }
-                return 0;
-            }
+    void write(boolean inCluster, int item, @Nullable String value) throws IOException {
+        synchronized (locks.get(item / 100 % locks.size())) {
+            set(inCluster, Place.of(item), "key" + item % 100, value);
+        }
+    }
 
-            @Override
-            public Map<String, String> folder(int first) throws IOException {
-                Map<String, String> values = new HashMap<>();
-                Place place = Place.of(first);
-                // The config service is too slow to serve all namespaces, so it serves every 20th.
-                Map<String, String> items = inCluster || first / 100 % 20 == 1
-                        ? RealApollo.this.read(inCluster ? memberUrl() : config, place, "")
-                        : stored(place);
-                items.forEach((key, value) ->
-                        values.put(StoreClient.name(first + Integer.parseInt(key.substring(3))), value));
-                return values;
-            }
-        };
+    @Override
+    Map<String, String> readFolder(boolean inCluster, int first) throws IOException {
+        Map<String, String> values = new HashMap<>();
+        Place place = Place.of(first);
+        // The config service is too slow to serve all namespaces, so it serves every 20th.
+        Map<String, String> items =
+                inCluster || first / 100 % 20 == 1 ? read(inCluster ? memberUrl() : config, place, "") : stored(place);
+        items.forEach((key, value) -> values.put(StoreClient.name(first + Integer.parseInt(key.substring(3))), value));
+        return values;
     }
 
     @Override

@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 final class RealNacos extends ConfigurationSystem {
     private static final String FILES = "/nacos/v1/cs/configs?";
     private static final String EXAMPLE = FILES + "tenant=team&group=examples&dataId=";
+    private static final String PUBLIC_EXAMPLE = FILES + "group=examples&dataId=public";
+    private static final String TENANTS = "/nacos/v3/admin/core/namespace";
 
     /// The cluster counts the files of all tenants when a client creates or reads one tenant.
     private static final int FILES_WITH_TENANTS_MAX = 20_000;
@@ -70,7 +72,7 @@ final class RealNacos extends ConfigurationSystem {
                 "db.password.0=" + PASSWORD);
         startServer(NacosServer.program(folder, port, options));
         awaitServers();
-        send("POST", url + "/nacos/v3/auth/user/admin", "password=" + PASSWORD).orThrow();
+        call("POST", url + "/nacos/v3/auth/user/admin", "password=" + PASSWORD);
         sql("INSERT INTO nacos.config_info (data_id, group_id, tenant_id, content, md5, type, gmt_modified) SELECT"
                 + " CONCAT('item', seq), CONCAT('group', LPAD(seq DIV 100, 6, '0')), 'load', " + FIRST_VALUE
                 + ", MD5(" + FIRST_VALUE + "), 'text', '2020-01-01' FROM nacos.seq_0_to_" + (items - 1)
@@ -80,12 +82,18 @@ final class RealNacos extends ConfigurationSystem {
 
     /// Nacos knows a new user and its role only after it has refreshed its caches.
     private boolean logIn() throws IOException {
-        token = send("POST", url + "/nacos/v3/auth/user/login", "username=nacos&password=" + PASSWORD)
-                .orThrow()
+        token = call("POST", url + "/nacos/v3/auth/user/login", "username=nacos&password=" + PASSWORD)
                 .replaceFirst("(?s).*\"accessToken\":\"([^\"]+)\".*", "$1");
-        return send("GET", url + "/nacos/v3/admin/core/namespace/list", "", "accessToken", token)
-                        .status()
-                == 200;
+        return administer("GET", url + TENANTS + "/list", "").status() == 200;
+    }
+
+    private String call(String method, String address, String form, String... headers) throws IOException {
+        return send(method, address, form, headers).orThrow();
+    }
+
+    /// Sends a request as the administrator.
+    private Response administer(String method, String address, String form) throws IOException {
+        return send(method, address, form, "accessToken", token);
     }
 
     @Override
@@ -106,36 +114,25 @@ final class RealNacos extends ConfigurationSystem {
         return FILES + "tenant=load&group=" + group(item) + "&dataId=item" + item;
     }
 
-    private long write(String base, int item, @Nullable String value) throws IOException {
+    @Override
+    void write(boolean inCluster, int item, @Nullable String value) throws IOException {
         touched.add(item);
-        String body = send(
-                        value == null ? "DELETE" : "POST", base + path(item), value == null ? "" : "content=" + value)
-                .orThrow();
+        String file = (inCluster ? memberUrl() : url) + path(item);
+        String body = value == null ? call("DELETE", file, "") : call("POST", file, "content=" + value);
         // If its database fails during a transaction, Nacos 3.0 responds with the status 200 and an empty body.
         if (!body.equals("true")) {
             throw new IOException("the write was not confirmed: " + body);
         }
-        return 0;
     }
 
     @Override
-    StoreClient client(boolean inCluster) {
-        return new Client() {
-            @Override
-            public long write(int item, @Nullable String value) throws IOException {
-                return RealNacos.this.write(inCluster ? memberUrl() : url, item, value);
-            }
+    Map<String, String> readFolder(boolean inCluster, int first) throws IOException {
+        return inCluster ? listed(first) : stored(IntStream.range(first, first + 100));
+    }
 
-            @Override
-            public Map<String, String> folder(int first) throws IOException {
-                return inCluster ? listed(first) : stored(IntStream.range(first, first + 100));
-            }
-
-            @Override
-            public Map<String, String> read(int item) throws IOException {
-                return inCluster ? served(item) : stored(IntStream.of(item));
-            }
-        };
+    @Override
+    Map<String, String> readItem(boolean inCluster, int item) throws IOException {
+        return inCluster ? served(item) : stored(IntStream.of(item));
     }
 
     /// Reads files from the database, because Nacos serves a change only some time after it.
@@ -175,20 +172,13 @@ final class RealNacos extends ConfigurationSystem {
     }
 
     private void publish(String base, String dataId, String form, String... headers) throws IOException {
-        send("POST", base + EXAMPLE + dataId, form, headers).orThrow();
+        call("POST", base + EXAMPLE + dataId, form, headers);
     }
 
     @Override
     void createExamples() throws IOException {
-        send(
-                        "POST",
-                        url + "/nacos/v3/admin/core/namespace",
-                        "namespaceId=team&namespaceName=Team",
-                        "accessToken",
-                        token)
-                .orThrow();
-        send("POST", url + FILES + "group=examples&dataId=public", "content=%E4%B8%AD'%5C")
-                .orThrow();
+        administer("POST", url + TENANTS, "namespaceId=team&namespaceName=Team").orThrow();
+        call("POST", url + PUBLIC_EXAMPLE, "content=%E4%B8%AD'%5C");
         for (String name : List.of("a.properties", "b.yaml", "c")) {
             publish(
                     url,
@@ -205,13 +195,11 @@ final class RealNacos extends ConfigurationSystem {
     @Override
     void changeExamples() throws IOException {
         if (hasFewFiles) {
-            send("POST", memberUrl() + "/nacos/v1/console/namespaces", "customNamespaceId=new&namespaceName=New")
-                    .orThrow();
+            call("POST", memberUrl() + "/nacos/v1/console/namespaces", "customNamespaceId=new&namespaceName=New");
         }
-        send("POST", memberUrl() + FILES + "group=examples&dataId=public", "content=%E6%96%87")
-                .orThrow();
-        send("DELETE", memberUrl() + EXAMPLE + "a.properties&beta=true", "").orThrow();
-        send("DELETE", memberUrl() + EXAMPLE + "b.yaml&tag=blue", "").orThrow();
+        call("POST", memberUrl() + PUBLIC_EXAMPLE, "content=%E6%96%87");
+        call("DELETE", memberUrl() + EXAMPLE + "a.properties&beta=true", "");
+        call("DELETE", memberUrl() + EXAMPLE + "b.yaml&tag=blue", "");
         publish(memberUrl(), "b.yaml", "content=changed&type=yaml");
         publish(memberUrl(), "b.yaml", "content=greener&tag=green");
         publish(memberUrl(), "c", "content=beta", "betaIps", "127.0.0.1");
@@ -226,14 +214,9 @@ final class RealNacos extends ConfigurationSystem {
             Response response = send("GET", base + EXAMPLE + name, "");
             found.add(name + ": " + (response.status() == 404 ? "absent" : response.orThrow()));
         }
-        found.add(send("GET", base + FILES + "group=examples&dataId=public", "").orThrow());
+        found.add(call("GET", base + PUBLIC_EXAMPLE, ""));
         for (String tenant : hasFewFiles ? List.of("team", "new") : List.<String>of()) {
-            String body = send(
-                            "GET",
-                            base + "/nacos/v3/admin/core/namespace?namespaceId=" + tenant,
-                            "",
-                            "accessToken",
-                            token)
+            String body = administer("GET", base + TENANTS + "?namespaceId=" + tenant, "")
                     .body();
             found.add(tenant + ": " + body.matches("(?s).*\"namespaceShowName\":\"(Team|New)\".*"));
         }

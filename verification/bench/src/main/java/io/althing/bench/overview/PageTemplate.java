@@ -1,11 +1,10 @@
 package io.althing.bench.overview;
 
+import com.google.common.io.Resources;
 import io.althing.bench.harness.Figures;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.MatchResult;
@@ -23,9 +22,7 @@ record PageTemplate(Map<String, String> values) {
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{([^}]+)}");
 
     static String text(String name) throws IOException {
-        try (InputStream in = Objects.requireNonNull(PageTemplate.class.getResourceAsStream(name + ".txt"), name)) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        }
+        return Resources.toString(Resources.getResource(PageTemplate.class, name + ".txt"), StandardCharsets.UTF_8);
     }
 
     String render(String name) throws IOException {

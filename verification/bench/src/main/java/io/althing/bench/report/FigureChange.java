@@ -1,5 +1,6 @@
 package io.althing.bench.report;
 
+import com.google.common.math.Stats;
 import io.althing.bench.harness.Figures.Better;
 import java.util.Arrays;
 import java.util.stream.DoubleStream;
@@ -39,10 +40,7 @@ record FigureChange(Better better, double[] ours, double[] theirs) {
             double[] values = samples.toArray();
             double mean = Arrays.stream(values).average().orElseThrow();
             int degrees = values.length - 1;
-            double variance = Arrays.stream(values)
-                            .map(each -> (each - mean) * (each - mean))
-                            .sum()
-                    / degrees;
+            double variance = Stats.of(values).sampleVariance();
             // The approximation for more degrees is correct to 1 %.
             double factor =
                     degrees <= T_FACTORS.length ? T_FACTORS[degrees - 1] : 1.96 + (2.4 + 3.0 / degrees) / degrees;
