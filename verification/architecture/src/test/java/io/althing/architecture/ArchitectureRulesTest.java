@@ -772,7 +772,7 @@ class ArchitectureRulesTest {
                 .resideInAnyPackage("io.althing.feature.*.state..", "io.althing.platform.state..")
                 .and()
                 // These size the cache, and limit reads outside of apply.
-                .haveNameNotMatching(".*\\.(StoreOptions|PublishedKeyspaceView)")
+                .haveNameNotMatching(".*\\.(StoreOptions|PublishedKeyspaceView|PublishedReads)")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.althing.store.memory")
