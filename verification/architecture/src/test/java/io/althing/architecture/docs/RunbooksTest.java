@@ -38,6 +38,15 @@ class RunbooksTest {
         }
     }
 
+    /// The machines of the test have no TLS, so they cannot show that a command lacks the CA.
+    @Test
+    void eachCommandForOneMemberNamesTheContextWithTheCa() throws Exception {
+        assertThat(Files.readAllLines(Page.CHECKOUT.resolve("docs/operate/runbooks.md")))
+                .filteredOn(line -> line.startsWith("$ ") && line.contains("--endpoints https://"))
+                .isNotEmpty()
+                .allMatch(line -> line.contains("--context prod"));
+    }
+
     private static List<Command> commands(String page, RunbookMachines machines) {
         List<Command> commands = new ArrayList<>();
         for (Matcher step = STEP.matcher(page); step.find(); ) {
