@@ -139,6 +139,12 @@ public final class WatchHub {
         return revision;
     }
 
+    /// Returns [#revision] once a running [#publish] has ended. Watchers can poll a publication's
+    /// events before it ends, so only this revision is never older than an event that was polled.
+    public synchronized long settledRevision() {
+        return revision;
+    }
+
     public synchronized int watcherCount() {
         return watcherCount;
     }

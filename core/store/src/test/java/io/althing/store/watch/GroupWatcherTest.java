@@ -12,6 +12,7 @@ import io.althing.store.memory.MemoryPools;
 import io.althing.store.watch.StoreWatcher.PollResult;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +64,31 @@ class GroupWatcherTest {
                             events -> assertThat(events.keyEvents()).hasSize(1));
             assertThat(watcher.poll(100)).isEqualTo(new PollResult.NoEvents(6));
         }
+    }
+
+    @Test
+    void theSettledRevisionIsNeverOlderThanAPolledEvent() throws Exception {
+        var hub = new WatchHub();
+        hub.attach(new AtFive());
+        var watcher = hub.open(KeyRange.single(KEY), 0, true, true, false, () -> {});
+        var settled = new FutureTask<>(hub::settledRevision);
+        var reader = new Thread(settled);
+
+        // The hub takes the last element after it has filled the chains, and before it raises its revision.
+        hub.publish(new ArrayList<>(List.of(put(6))) {
+            @Override
+            public RevisionChanges getLast() {
+                assertThat(watcher.poll(100)).isInstanceOf(PollResult.Events.class);
+                assertThat(hub.revision()).isEqualTo(5);
+                reader.start();
+                while (reader.isAlive() && reader.getState() != Thread.State.BLOCKED) {
+                    Thread.onSpinWait();
+                }
+                return super.getLast();
+            }
+        });
+
+        assertThat(settled.get()).isEqualTo(6);
     }
 
     @Test

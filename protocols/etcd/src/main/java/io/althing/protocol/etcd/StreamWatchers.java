@@ -139,7 +139,7 @@ final class StreamWatchers implements AutoCloseable {
         switch (request.getRequestUnionCase()) {
             case CREATE_REQUEST -> create(request.getCreateRequest());
             case CANCEL_REQUEST -> cancel(request.getCancelRequest());
-            case PROGRESS_REQUEST -> progress();
+            case PROGRESS_REQUEST -> isProgressRequested = !watches.isEmpty();
             case REQUESTUNION_NOT_SET -> {}
         }
     }
@@ -287,16 +287,11 @@ final class StreamWatchers implements AutoCloseable {
         }
     }
 
-    /// Records a progress request. It is answered once all watchers have delivered their pending
-    /// events.
-    private void progress() {
-        isProgressRequested = !watches.isEmpty();
-    }
-
+    /// Answers a progress request once all watchers have delivered their pending events.
     private void sendProgress() {
         // Read the revision before checking the watchers, so that synced watchers have delivered all events up to
         // it.
-        long revision = member.watches().revision();
+        long revision = member.watches().settledRevision();
         cancelCopied();
         for (Watch watch : watches.values()) {
             if (!isSynced(watch)) {
@@ -322,7 +317,7 @@ final class StreamWatchers implements AutoCloseable {
         if (!call.isReady()) {
             return;
         }
-        long revision = member.watches().revision();
+        long revision = member.watches().settledRevision();
         cancelCopied();
         for (Watch watch : watches.values()) {
             if (watch.wantsProgress && watch.isIdle && !watch.isQueued && isSynced(watch)) {
