@@ -1,5 +1,6 @@
 package io.althing.server.tls;
 
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2SecurityUtil;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
@@ -135,7 +136,7 @@ final class TlsContexts {
         }
         engine.setUseClientMode(false);
         engine.setSSLParameters(parameters);
-        return new SslHandler(engine, tasks);
+        return handler(engine, tasks);
     }
 
     /// Creates the TLS handler for an outgoing connection.
@@ -149,7 +150,20 @@ final class TlsContexts {
         }
         engine.setUseClientMode(true);
         engine.setSSLParameters(parameters);
-        return new SslHandler(engine, tasks);
+        return handler(engine, tasks);
+    }
+
+    /// A task of a handshake can fail after its connection has closed. No handler is left to take the
+    /// exception then, and Netty would log it with its stack trace.
+    private static SslHandler handler(SSLEngine engine, Executor tasks) {
+        return new SslHandler(engine, tasks) {
+            @Override
+            public void exceptionCaught(ChannelHandlerContext context, Throwable cause) throws Exception {
+                if (!context.isRemoved()) {
+                    super.exceptionCaught(context, cause);
+                }
+            }
+        };
     }
 
     private SSLParameters parameters() {

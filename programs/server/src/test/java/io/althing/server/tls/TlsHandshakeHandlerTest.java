@@ -1,15 +1,18 @@
 package io.althing.server.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.net.InetAddress;
@@ -31,6 +34,7 @@ import org.slf4j.LoggerFactory;
 /// What becomes of connections that do not get on with their handshake.
 class TlsHandshakeHandlerTest {
     private static final int READ_MILLIS_MAX = 20_000;
+    private static final int FIRST_SUITE_AT = 5 + 4 + 2 + 32 + 1 + 2;
     private static final Duration SHORT = Duration.ofMillis(100);
 
     @TempDir
@@ -129,6 +133,23 @@ class TlsHandshakeHandlerTest {
             }
         }
         assertThat(logged.list).isEmpty();
+    }
+
+    @Test
+    void aHandshakeThatFailsAfterItsConnectionHasClosedRaisesNoException() {
+        List<Runnable> tasks = new ArrayList<>();
+        var channel = new EmbeddedChannel(tlsResources.reloader().latest().accept("127.0.0.1", 1, tasks::add));
+        byte[] hello = hello();
+        hello[FIRST_SUITE_AT] = 0;
+        channel.writeInbound(Unpooled.wrappedBuffer(hello));
+        channel.unsafe().close(channel.voidPromise());
+        channel.runPendingTasks();
+        assertThat(tasks).hasSize(1);
+
+        tasks.getFirst().run();
+        channel.runPendingTasks();
+
+        assertThatCode(channel::checkException).doesNotThrowAnyException();
     }
 
     /// A hello of TLS 1.2 that is well-formed and offers one suite. The client's next message
