@@ -81,6 +81,10 @@ class LoginTest {
                     .as("metrics are read over TLS, too")
                     .containsPattern("the certificate for clients expires in \\d+ days")
                     .containsPattern("(ok|warning|unknown|failed) +disk ");
+            assertThat(cliRunner
+                            .run("get", "k", "--endpoints", "https://" + bare, "--timeout=3")
+                            .err())
+                    .contains("name the authority of the members' certificates with --cacert");
             Ran half = cliRunner.run(
                     "get", "k", "--endpoints", bare, "--cert", me.certificate().toString());
             assertThat(half.code()).isEqualTo(2);

@@ -114,6 +114,10 @@ class MembersTest {
         assertThat(added.out())
                 .contains("--name m9 --initial-cluster-state existing")
                 .contains("m9=http://127.0.0.1:1");
+        assertThat(cliRunner
+                        .run("member", "add", "m9", "--peer-urls", "http://127.0.0.1:1", "--learner")
+                        .err())
+                .contains("`ctl member list` shows the member with that URL");
         String id = added.out().split(" ")[1];
         assertThat(cliRunner.run("member", "promote", id).err()).contains("can only promote a learner member");
         assertThat(cliRunner

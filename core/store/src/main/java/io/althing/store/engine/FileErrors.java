@@ -1,5 +1,6 @@
 package io.althing.store.engine;
 
+import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
@@ -23,6 +24,9 @@ public final class FileErrors {
             case NotDirectoryException file -> file.getFile() + " is not a directory";
             case DirectoryNotEmptyException folder -> folder.getFile() + " is not empty";
             case CharacterCodingException _ -> "the text is not in UTF-8";
+            case IOException _
+            when "No space left on device".equals(e.getMessage()) ->
+                e.getMessage() + ": free some space on that disk, or use another one";
             default -> String.valueOf(e.getMessage());
         };
     }

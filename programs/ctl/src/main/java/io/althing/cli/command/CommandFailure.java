@@ -70,6 +70,12 @@ public final class CommandFailure extends RuntimeException {
     public static String explain(AlthingException failure) {
         String what = String.valueOf(failure.getMessage());
         String next = switch (failure) {
+            case UnavailableException _
+            when what.contains("certification path") ->
+                "name the authority of the members' certificates with --cacert, or with a --context that has it";
+            case RefusedException _
+            when what.contains("Peer URLs already exists") ->
+                "`ctl member list` shows the member with that URL: start it, or remove it first";
             case UnavailableException _ ->
                 "give --endpoints where members serve"
                         + (what.matches(NO_LOCAL_MEMBER)
