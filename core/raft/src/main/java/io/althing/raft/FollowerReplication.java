@@ -13,9 +13,11 @@ import org.jspecify.annotations.Nullable;
 final class FollowerReplication {
     private final RaftState raftState;
     private final TreeSet<Long> requestedReads = new TreeSet<>();
+    private final long committedBeforeStart;
 
-    FollowerReplication(RaftState raftState) {
+    FollowerReplication(RaftState raftState, long committedBeforeStart) {
         this.raftState = raftState;
+        this.committedBeforeStart = committedBeforeStart;
     }
 
     void onAppend(MemberId from, RaftMessage.AppendRequest request) {
@@ -24,6 +26,14 @@ final class FollowerReplication {
             return;
         }
         LogPosition previous = request.previous();
+        long conflictIndex = conflictWithCommitted(request);
+        if (conflictIndex > 0) {
+            // A deposed leader may send such entries too, but it cannot have committed them.
+            if (conflictIndex <= request.commitIndex()) {
+                raftState.report(new RaftEvent.HistoryDiffers(from, raftState.term(), conflictIndex));
+            }
+            return;
+        }
         if (previous.index() < raftState.log.commitIndex()) {
             onAppendBelowCommit(from, request);
             return;
@@ -40,6 +50,26 @@ final class FollowerReplication {
             return;
         }
         accept(from, request, request.entries());
+    }
+
+    /// Returns an index at which the leader's log differs from this member's committed entries, or 0.
+    /// It is enough to compare the last entry that both have (Raft §5.3, Log Matching).
+    private long conflictWithCommitted(RaftMessage.AppendRequest request) {
+        long committed = Math.max(raftState.log.commitIndex(), committedBeforeStart);
+        long count = Math.min(
+                request.entries().size(), committed - request.previous().index());
+        if (count < 0) {
+            return 0;
+        }
+        LogPosition last = count == 0
+                ? request.previous()
+                : request.entries().get((int) count - 1).position();
+        long startIndex = raftState.log.startIndex();
+        // The terms of compacted entries are unknown, but none is higher than the term of the log's start.
+        boolean differs = last.index() < startIndex
+                ? last.term() > raftState.log.term(startIndex)
+                : last.term() != raftState.log.term(last.index());
+        return differs ? last.index() : 0;
     }
 
     /// Handles a delayed or repeated append that starts below the commit index. Its entries up to

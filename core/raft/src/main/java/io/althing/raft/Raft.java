@@ -57,7 +57,7 @@ public final class Raft {
         this.raftState = new RaftState(self, options, random, log, recoveredState.hardState(), nowNanos, names);
         this.leaderReplication = new LeaderReplication(raftState);
         this.elections = new Elections(raftState, leaderReplication::becomeLeader);
-        this.followerReplication = new FollowerReplication(raftState);
+        this.followerReplication = new FollowerReplication(raftState, recoveredState.committedIndex());
     }
 
     /// Handles one input and returns the effects to execute. Touches nothing outside this object.

@@ -30,4 +30,8 @@ public sealed interface RaftEvent {
 
     /// A requested leadership transfer failed.
     record TransferFailed(MemberId to, long term, String reason) implements RaftEvent {}
+
+    /// The leader has committed another entry at `index` than this member, which ignores its entries.
+    /// That is impossible unless members have lost durable writes. The caller should stop the member.
+    record HistoryDiffers(MemberId leader, long term, long index) implements RaftEvent {}
 }

@@ -17,6 +17,8 @@ import java.util.List;
 ///     not they are committed
 /// @param appliedIndex the last entry that the state machine has durably applied. All entries up to
 ///     it are committed
+/// @param committedIndex an entry that was committed and durable before the start; 0 if none is
+///     known. Raft never replaces the entries up to it
 /// @param window the entries to keep in memory, normally from `appliedIndex + 1` to `lastIndex`.
 ///     The list may start later, but must then include at least the last entry: see
 ///     [RaftEffect.Commit]
@@ -27,6 +29,7 @@ public record RecoveredState(
         long lastIndex,
         List<LogEntry> configurations,
         long appliedIndex,
+        long committedIndex,
         List<LogEntry> window) {
     public RecoveredState {
         terms = List.copyOf(terms);

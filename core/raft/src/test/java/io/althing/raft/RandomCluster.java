@@ -118,8 +118,8 @@ final class RandomCluster {
         List<LogEntry> window = server.durable.stream()
                 .filter(logEntry -> logEntry.index() > server.applied)
                 .toList();
-        RecoveredState recoveredState =
-                new RecoveredState(server.hardState, server.start, terms, last, configurations, server.applied, window);
+        RecoveredState recoveredState = new RecoveredState(
+                server.hardState, server.start, terms, last, configurations, server.applied, 0, window);
         RaftOptions options = new RaftOptions(T, T / 10, random.nextBoolean(), 300, 4, 2000, 100_000, WINDOW_BYTES);
         server.raft = new Raft(server.id, options, random, recoveredState, now);
         server.tickAt = Long.MAX_VALUE;

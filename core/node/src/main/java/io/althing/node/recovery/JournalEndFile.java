@@ -7,10 +7,13 @@ import io.althing.journal.disk.Disk;
 import io.althing.journal.disk.DiskFile;
 import io.althing.node.CorruptDataException;
 import io.althing.node.environment.SerialScheduler;
+import io.althing.raft.Raft.RaftStatus;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.UUID;
+import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -18,13 +21,16 @@ import org.jspecify.annotations.Nullable;
 /// journal with this file. Without it, a damaged last write would look like a write that a crash
 /// has interrupted, and a truncated or older journal would look intact.
 ///
+/// The file also records how far the synced entries are committed. Without that, a member that has
+/// crashed would replace them for a leader that has lost them.
+///
 /// The file follows the journal on a thread of its own, so that no write waits for it. It is never
 /// ahead of the journal, so a crash alone never looks like damage. Version 1.0 ignores the file,
 /// and only appends to the journal, so the recorded place stays true while that version runs.
 ///
 /// The file has two copies of its content in separate pages. They are synced one after the other,
 /// so a loss of power leaves at least one copy intact. A copy consists of the id of the data
-/// directory, a [JournalEnd] and a checksum.
+/// directory, a [JournalEnd], the committed index and a checksum.
 public final class JournalEndFile {
     static final String NAME = "journal-end";
 
@@ -32,21 +38,25 @@ public final class JournalEndFile {
     private static final long INTERVAL_NANOS = 400_000_000L;
 
     private static final int SECOND_COPY_AT = 4 << 10;
-    private static final int COPY_BYTES = 5 * Long.BYTES + Integer.BYTES;
+    private static final int COPY_BYTES = 6 * Long.BYTES + Integer.BYTES;
+
+    /// @param end null if nothing is recorded
+    record Content(@Nullable JournalEnd end, long committedIndex) {}
 
     private final Path path;
     private final DiskFile file;
     private final UUID directoryId;
     private final Journal journal;
-    private JournalEnd recorded;
+    private Content recorded;
 
     /// Replaces the file by one with the current end of the journal.
-    public JournalEndFile(Disk disk, DataDirectory directory, Journal journal) {
+    public JournalEndFile(Disk disk, DataDirectory directory, Journal journal) throws CorruptDataException {
         this.path = directory.root().resolve(NAME);
         this.directoryId = directory.identity().directory();
         this.journal = journal;
-        this.recorded = journal.syncedEnd();
         try {
+            this.recorded =
+                    new Content(journal.syncedEnd(), read(disk, directory).committedIndex());
             ByteBuffer content = ByteBuffer.allocate(SECOND_COPY_AT + COPY_BYTES);
             content.put(0, encode(recorded)).put(SECOND_COPY_AT, encode(recorded));
             DataDirectory.replace(disk, path, content.array());
@@ -56,15 +66,20 @@ public final class JournalEndFile {
         }
     }
 
-    /// Returns the recorded end of a directory's journal. Returns null if there is no file, or if
+    /// Returns the committed index that was recorded before this start. Call this before [#follow].
+    public long committedIndex() {
+        return recorded.committedIndex();
+    }
+
+    /// Returns the content of a directory's file. It is empty if there is no file, or if
     /// the file is left over from another member, because version 1.0 does not move it away.
     ///
     /// @throws CorruptDataException if both copies are damaged. Whatever has destroyed them may
     ///     also have cut the journal, which was written at the same time
-    static @Nullable JournalEnd read(Disk disk, DataDirectory directory) throws IOException, CorruptDataException {
+    static Content read(Disk disk, DataDirectory directory) throws IOException, CorruptDataException {
         Path path = directory.root().resolve(NAME);
         if (!disk.exists(path)) {
-            return null;
+            return new Content(null, 0);
         }
         try (DiskFile in = disk.open(path, Disk.Open.READ)) {
             // The first copy is written first, so it is never the older one.
@@ -74,8 +89,9 @@ public final class JournalEndFile {
                 if (copy.getInt(COPY_BYTES - Integer.BYTES) == checksum(copy.rewind())) {
                     return new UUID(copy.getLong(), copy.getLong())
                                     .equals(directory.identity().directory())
-                            ? new JournalEnd(copy.getLong(), copy.getLong(), copy.getLong())
-                            : null;
+                            ? new Content(
+                                    new JournalEnd(copy.getLong(), copy.getLong(), copy.getLong()), copy.getLong())
+                            : new Content(null, 0);
                 }
             }
         }
@@ -83,15 +99,16 @@ public final class JournalEndFile {
     }
 
     /// Updates the file from now on, until the scheduler is closed. Call [#close] on that scheduler.
-    public void follow(SerialScheduler scheduler) {
+    public void follow(SerialScheduler scheduler, Supplier<RaftStatus> status) {
         scheduler.schedule(INTERVAL_NANOS, () -> {
-            update();
-            follow(scheduler);
+            update(status.get());
+            follow(scheduler, status);
         });
     }
 
-    private void update() {
-        JournalEnd end = journal.syncedEnd();
+    private void update(RaftStatus status) {
+        long committedIndex = Math.min(status.commitIndex(), status.durableIndex());
+        var end = new Content(journal.syncedEnd(), Math.max(committedIndex, recorded.committedIndex()));
         if (end.equals(recorded)) {
             return;
         }
@@ -107,9 +124,9 @@ public final class JournalEndFile {
     }
 
     /// Updates the file for the last time, and closes it.
-    public void close() {
+    public void close(RaftStatus status) {
         try (var _ = file) {
-            update();
+            update(status);
         } catch (IOException e) {
             throw failure(e);
         }
@@ -119,13 +136,15 @@ public final class JournalEndFile {
         return new JournalWriteError("cannot write " + path + ": " + cause.getMessage(), cause);
     }
 
-    private byte[] encode(JournalEnd end) {
+    private byte[] encode(Content content) {
+        JournalEnd end = Objects.requireNonNull(content.end());
         ByteBuffer copy = ByteBuffer.allocate(COPY_BYTES)
                 .putLong(directoryId.getMostSignificantBits())
                 .putLong(directoryId.getLeastSignificantBits())
                 .putLong(end.segment())
                 .putLong(end.offset())
-                .putLong(end.lastIndex());
+                .putLong(end.lastIndex())
+                .putLong(content.committedIndex());
         return copy.putInt(checksum(copy)).array();
     }
 

@@ -63,7 +63,7 @@ public final class StartupRecovery {
             boolean hasJournal = Journal.exists(disk, directory.journal());
             long appliedIndex = hasJournal || !engines.isEmpty() ? checkStore(engines, modules, directory, options) : 0;
             SkippedCommands.open(disk, directory.root(), appliedIndex);
-            JournalEnd synced = JournalEndFile.read(disk, directory);
+            JournalEnd synced = JournalEndFile.read(disk, directory).end();
             if (hasJournal) {
                 JournalRecovery journal = JournalRecovery.read(
                         disk,
@@ -193,7 +193,8 @@ public final class StartupRecovery {
         }
     }
 
-    public static RecoveredState recovered(Journal journal, Store store) throws MemberStartException {
+    public static RecoveredState recovered(Journal journal, Store store, long committedIndex)
+            throws MemberStartException {
         long appliedIndex = store.applied().index();
         var window = new ArrayDeque<LogEntry>();
         long windowBytes = 0;
@@ -225,6 +226,7 @@ public final class StartupRecovery {
                 journal.lastIndex(),
                 journal.configurations(),
                 appliedIndex,
+                Math.min(committedIndex, journal.lastIndex()),
                 List.copyOf(window));
     }
 

@@ -92,7 +92,7 @@ final class MemberComponents {
                 store.applied().index());
         journal.readThrough(skipped::mark);
         this.applyMonitor = newApplyMonitor();
-        RecoveredState recovered = StartupRecovery.recovered(journal, store);
+        RecoveredState recovered = StartupRecovery.recovered(journal, store, journalEnd.committedIndex());
         Raft raft = newRaft(recovered);
         this.clusterClock = StartupRecovery.clusterClock(options, environment, journal, store);
         clusterClock.voters(raft.status().configuration().voters());
@@ -253,7 +253,7 @@ final class MemberComponents {
             environment.peerNetwork().start(directory.identity().directory(), peerEventHandler);
             core.wake();
         });
-        journalEnd.follow(environment.journalEnd());
+        journalEnd.follow(environment.journalEnd(), core::status);
         leases.start();
         snapshotManager.start();
         applier.startMaintenance();
@@ -282,7 +282,7 @@ final class MemberComponents {
         SerialSchedulers.runAndWait(environment.background(), () -> {});
         SerialSchedulers.runAndWait(journalWriter::runAfterSync, journal::close);
         SerialSchedulers.runLast(environment.journal(), () -> {});
-        SerialSchedulers.runLast(environment.journalEnd(), journalEnd::close);
+        SerialSchedulers.runLast(environment.journalEnd(), () -> journalEnd.close(core.status()));
         // Let the background thread close the file that it was preparing for the next journal segment.
         SerialSchedulers.runLast(environment.background(), () -> {});
     }
@@ -401,6 +401,12 @@ final class MemberComponents {
         @Override
         public void report(RaftEvent raftEvent) {
             elections.log(raftEvent);
+            if (raftEvent instanceof RaftEvent.HistoryDiffers differs) {
+                String reason = "the leader " + nameOf(differs.leader()) + " lacks committed writes that this member"
+                        + " has. This member stops, because its data may be their last copy: see \"When the leader"
+                        + " lacks committed writes\" in docs/operate/members.md";
+                environment.fatalErrorHandler().rejectedByPeers(reason);
+            }
         }
 
         @Override

@@ -4,15 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.althing.journal.Journal;
-import io.althing.journal.JournalEnd;
 import io.althing.journal.JournalIdentity;
 import io.althing.journal.JournalOptions;
 import io.althing.journal.disk.Disk;
 import io.althing.journal.disk.LocalDisk;
 import io.althing.node.BootstrapInfo;
 import io.althing.node.CorruptDataException;
+import io.althing.raft.Raft.RaftStatus;
+import io.althing.raft.RaftRole;
 import io.althing.raft.log.EntryKind;
 import io.althing.raft.log.LogEntry;
+import io.althing.raft.log.LogPosition;
+import io.althing.raft.membership.MemberId;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,7 +30,7 @@ class JournalEndFileTest {
     @TempDir
     Path root;
 
-    private JournalEnd synced;
+    private JournalEndFile.Content synced;
 
     private DataDirectory directory(long id) {
         var identity = new JournalIdentity(1, 2, new UUID(id, id));
@@ -47,9 +50,20 @@ class JournalEndFileTest {
             var file = new JournalEndFile(disk, own, journal);
             journal.append(null, List.of(new LogEntry(1, 1, EntryKind.NOOP, new byte[0])));
             journal.sync();
-            synced = journal.syncedEnd();
+            synced = new JournalEndFile.Content(journal.syncedEnd(), 1);
             journal.append(null, List.of(new LogEntry(1, 2, EntryKind.NOOP, new byte[0])));
-            file.close();
+            var last = new LogPosition(1, 2);
+            file.close(new RaftStatus(
+                    new MemberId(2),
+                    RaftRole.FOLLOWER,
+                    1,
+                    null,
+                    null,
+                    last,
+                    1,
+                    2,
+                    journal.start().configuration(),
+                    0));
         }
     }
 
@@ -63,7 +77,7 @@ class JournalEndFileTest {
     @Test
     void theFileIsNeverAheadOfTheSyncedEntries() throws Exception {
         assertThat(JournalEndFile.read(disk, directory(1))).isEqualTo(synced);
-        assertThat(synced.lastIndex()).isOne();
+        assertThat(synced.end().lastIndex()).isOne();
     }
 
     @Test
@@ -79,6 +93,6 @@ class JournalEndFileTest {
     /// Version 1.0 leaves the file in place when it repairs a member.
     @Test
     void theFileOfAnEarlierMemberIsIgnored() throws Exception {
-        assertThat(JournalEndFile.read(disk, directory(2))).isNull();
+        assertThat(JournalEndFile.read(disk, directory(2))).isEqualTo(new JournalEndFile.Content(null, 0));
     }
 }

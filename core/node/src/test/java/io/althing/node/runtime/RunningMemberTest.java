@@ -381,7 +381,7 @@ class RunningMemberTest {
                         new LocalDisk(), home.resolve("journal"), identity, new JournalOptions(1 << 20, 16 << 20));
                 var store = Store.open(new MemoryDirectory().open())) {
             cluster.initialize(store);
-            assertThat(StartupRecovery.recovered(journal, store).window()).hasSizeLessThan(20);
+            assertThat(StartupRecovery.recovered(journal, store, 0).window()).hasSizeLessThan(20);
         }
         cluster.start(only);
         cluster.awaitLeader();

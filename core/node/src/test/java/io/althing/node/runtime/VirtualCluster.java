@@ -27,6 +27,9 @@ import io.althing.store.engine.Engine;
 import io.althing.store.engine.MemoryDirectory;
 import io.althing.store.index.StoreOptions;
 import io.althing.store.module.StateMachineModules;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,6 +38,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Real members in a [VirtualEnvironment], with journals on disk and stores in memory.
@@ -191,6 +195,23 @@ final class VirtualCluster {
         member.node.crash();
         engines.get(id).crash(0);
         virtualEnvironment.notifyOthers(id, false);
+    }
+
+    /// Copies all data of a stopped member, and returns an action that puts the copy back.
+    Closeable copyData(MemberId id) throws IOException {
+        Path directory = root.resolve("m" + id);
+        Path copy = root.resolve("copy-of-m" + id);
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, copy.resolve(directory.relativize(file)));
+            }
+        }
+        MemoryDirectory store = engines.get(id).copy();
+        return () -> {
+            new LocalDisk().deleteTree(directory);
+            Files.move(copy, directory);
+            engines.put(id, store);
+        };
     }
 
     /// The reason for which a member stopped; null if it did not.

@@ -87,7 +87,7 @@ public final class ScriptedNode {
                 id,
                 options,
                 random,
-                new RecoveredState(hardState, start, terms, last, configurations, appliedIndex, window),
+                new RecoveredState(hardState, start, terms, last, configurations, appliedIndex, 0, window),
                 nowNanos);
     }
 

@@ -96,6 +96,6 @@ public final class LabDisk {
                 .toList();
         SnapshotMetadata start = new SnapshotMetadata(LogPosition.ZERO, founders);
         return new RecoveredState(
-                hardState, start, runs, log.size(), configurations, appliedIndex, from(appliedIndex + 1));
+                hardState, start, runs, log.size(), configurations, appliedIndex, 0, from(appliedIndex + 1));
     }
 }
