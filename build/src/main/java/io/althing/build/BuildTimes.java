@@ -1,14 +1,23 @@
 package io.althing.build;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /// Measures how long Maven's goals and the test classes take, by parsing Maven's output.
+/// It formats the times as a short list of the slowest test classes, or as a Markdown page.
 final class BuildTimes {
+    private static final int SLOWEST = 10;
+
     /// Matches the start of a goal, such as `--- maven-surefire-plugin:3.6.0:test (default-test) @
     /// althing-raft ---`.
     private static final Pattern GOAL =
@@ -38,7 +47,7 @@ final class BuildTimes {
         } else if (testClass.find()) {
             // The time of a nested class is part of that of its outer class.
             if (!testClass.group(2).contains("$")) {
-                classes.merge(testClass.group(2), seconds(testClass.group(1)), Duration::plus);
+                classes.merge(testClass.group(2), parseSeconds(testClass.group(1)), Duration::plus);
             }
         }
     }
@@ -58,7 +67,7 @@ final class BuildTimes {
         }
     }
 
-    private static Duration seconds(String number) {
+    private static Duration parseSeconds(String number) {
         return Duration.ofMillis(Math.round(Double.parseDouble(number) * 1_000));
     }
 
@@ -88,5 +97,55 @@ final class BuildTimes {
     /// or in-process).
     Map<String, Duration> clusters() {
         return clusters;
+    }
+
+    private static List<Map.Entry<String, Duration>> slowestFirst(Map<String, Duration> durations) {
+        return durations.entrySet().stream()
+                .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
+                .toList();
+    }
+
+    private static double seconds(Duration duration) {
+        return duration.toMillis() / 1e3;
+    }
+
+    private Duration sumOfClasses() {
+        return classes().values().stream().reduce(Duration.ZERO, Duration::plus);
+    }
+
+    /// Returns the slowest classes with their share of the total; empty if none ran.
+    String slowest() {
+        if (classes().isEmpty()) {
+            return "";
+        }
+        double all = seconds(sumOfClasses());
+        StringBuilder text = new StringBuilder("Slowest of %d test classes, and their share of %.0f s in all:%n"
+                .formatted(classes().size(), all));
+        slowestFirst(classes()).stream()
+                .limit(SLOWEST)
+                .forEach(each -> text.append("%7.1f s %5.1f %%  %s%n"
+                        .formatted(seconds(each.getValue()), 100 * seconds(each.getValue()) / all, each.getKey())));
+        return text.toString();
+    }
+
+    /// Writes a Markdown page with tables for the whole run, Maven's goals and the test classes.
+    void writeTo(Path file, Duration total) throws IOException {
+        StringBuilder page = new StringBuilder();
+        Map<String, Duration> parts =
+                new HashMap<>(Map.of("whole run", total, "test classes, one after the other", sumOfClasses()));
+        clusters.forEach((kind, time) -> parts.put("of that starting clusters of " + kind, time));
+        appendTable(page, "part", parts);
+        appendTable(page, "goal of Maven", goals);
+        appendTable(page, "test class", classes());
+        Files.createDirectories(file.getParent());
+        Files.writeString(file, page);
+    }
+
+    private static void appendTable(StringBuilder page, String title, Map<String, Duration> durations) {
+        page.append("| %s | s |%n|---|--:|%n".formatted(title));
+        for (Map.Entry<String, Duration> each : slowestFirst(durations)) {
+            page.append(String.format(Locale.ROOT, "| %s | %.1f |%n", each.getKey(), seconds(each.getValue())));
+        }
+        page.append("%n".formatted());
     }
 }

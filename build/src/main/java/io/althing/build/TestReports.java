@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.xml.stream.XMLInputFactory;
 import javax.xml.stream.XMLStreamConstants;
@@ -14,6 +15,10 @@ import javax.xml.stream.XMLStreamReader;
 
 /// The results of the tests of one run, from Surefire's reports.
 final class TestReports {
+    /// The file that lists the expected skips, as regular expressions that match `Class.method:
+    /// reason`.
+    static final String EXPECTED_SKIPS = "build/expected-skips.txt";
+
     private static final int FAILURES_MAX = 10;
     private static final int OUTPUT_LINES_MAX = 40;
 
@@ -96,6 +101,21 @@ final class TestReports {
     /// Returns each skipped test as `Class.method: reason`.
     List<String> skipped() {
         return skipped;
+    }
+
+    /// Returns the skipped tests that [#EXPECTED_SKIPS] does not list. Maven reports success for a
+    /// skipped test, so a program that is missing would otherwise switch off its tests without
+    /// anyone noticing.
+    List<String> unexpectedSkips(Path checkout) throws IOException {
+        List<Pattern> expected = Files.readAllLines(checkout.resolve(EXPECTED_SKIPS)).stream()
+                .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                .map(Pattern::compile)
+                .toList();
+        return skipped.stream()
+                .filter(test ->
+                        expected.stream().noneMatch(each -> each.matcher(test).find()))
+                .sorted()
+                .toList();
     }
 
     /// Returns the last lines that each of the first failed tests has printed.

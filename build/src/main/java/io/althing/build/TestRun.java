@@ -68,9 +68,8 @@ record TestRun(Path checkout, PrintStream out) {
         }
 
         Files.readAllLines(starts).forEach(maven.times()::readClusterStart);
-        BuildTimesReport page = new BuildTimesReport(maven.times(), maven.elapsed());
-        page.writeTo(checkout.resolve(FOLDER).resolve("times.md"));
-        out.print(page.slowest());
+        maven.times().writeTo(checkout.resolve(FOLDER).resolve("times.md"), maven.elapsed());
+        out.print(maven.times().slowest());
         TestReports reports = TestReports.since(start, modules, checkout);
         if (options.hasCoverage() && reports.executed() > 0) {
             out.print(new Coverage(checkout).report(modules));
@@ -78,7 +77,7 @@ record TestRun(Path checkout, PrintStream out) {
         out.print(CrashReports.since(start, checkout));
         printLeftOut(options, selection);
         boolean hasPassed = isBuilt && reports.failed().isEmpty();
-        hasPassed &= reportSkips(options, SkippedTests.unexpected(reports, checkout));
+        hasPassed &= reportSkips(options, reports.unexpectedSkips(checkout));
         hasPassed &= formatting.isEmpty() || reportFormatting(formatting.get());
         out.print(isBuilt ? "" : maven.errors());
         out.print(reports.outputOfFailed());
@@ -215,7 +214,7 @@ record TestRun(Path checkout, PrintStream out) {
         if (skipped.isEmpty()) {
             return true;
         }
-        out.println("Skipped tests that " + SkippedTests.EXPECTED + " does not list: " + skipped.size());
+        out.println("Skipped tests that " + TestReports.EXPECTED_SKIPS + " does not list: " + skipped.size());
         skipped.forEach(test -> out.println("  " + test));
         if (options.isPlain()) {
             out.println("No test may be skipped without --all. Tag a test that needs a program as \"extended\".");

@@ -62,13 +62,12 @@ class BuildTimesTest {
 
     @Test
     void theSlowestClassesAreListedWithTheirShare(@TempDir Path folder) throws IOException {
-        BuildTimesReport page = new BuildTimesReport(read(), Duration.ofSeconds(50));
-        assertThat(page.slowest()).isEqualToNormalizingNewlines("""
+        assertThat(read().slowest()).isEqualToNormalizingNewlines("""
                         Slowest of 2 test classes, and their share of 40 s in all:
                            30.3 s  75.6 %  QuorumTest
                             9.8 s  24.4 %  AskTest
                         """);
-        page.writeTo(folder.resolve("new/times.md"));
+        read().writeTo(folder.resolve("new/times.md"), Duration.ofSeconds(50));
         assertThat(folder.resolve("new/times.md"))
                 .content()
                 .contains(
@@ -76,7 +75,6 @@ class BuildTimesTest {
                         "| compiler:compile | 6.0 |",
                         "| QuorumTest | 30.3 |",
                         "| of that starting clusters of processes | 2.5 |");
-        assertThat(new BuildTimesReport(new BuildTimes(), Duration.ZERO).slowest())
-                .isEmpty();
+        assertThat(new BuildTimes().slowest()).isEmpty();
     }
 }

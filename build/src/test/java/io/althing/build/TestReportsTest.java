@@ -28,12 +28,12 @@ class TestReportsTest {
 
     @Test
     void onlyUnlistedSkipsOfThisRunAreReported() throws IOException {
-        Checkout.write(root, SkippedTests.EXPECTED, "# etcd\n\nonly on Linux\n");
+        Checkout.write(root, TestReports.EXPECTED_SKIPS, "# etcd\n\nonly on Linux\n");
         Checkout.write(root, "raft/target/surefire-reports/extended/TEST-new.xml", SKIPS);
         Path old = Checkout.write(root, "raft/target/surefire-reports/TEST-old.xml", SKIPS);
         Files.setLastModifiedTime(old, FileTime.fromMillis(1_000));
 
-        assertThat(SkippedTests.unexpected(read(), root)).containsExactly("QuorumTest.withEtcd: etcd is missing");
+        assertThat(read().unexpectedSkips(root)).containsExactly("QuorumTest.withEtcd: etcd is missing");
         assertThat(read().executed()).isEqualTo(1);
     }
 
