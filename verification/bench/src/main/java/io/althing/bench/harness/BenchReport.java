@@ -1,10 +1,8 @@
 package io.althing.bench.harness;
 
-import java.io.IOException;
-
 /// Collects the figures of turns, and presents them.
 public interface BenchReport {
-    void add(String load, String system, Figures figures) throws IOException;
+    void add(String load, String system, Figures figures);
 
-    String markdown() throws IOException;
+    String markdown();
 }

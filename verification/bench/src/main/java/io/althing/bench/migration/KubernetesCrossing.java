@@ -19,7 +19,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -128,18 +129,14 @@ final class KubernetesCrossing {
     /// Writes during the operator's step and after it, and then checks what the clients see.
     private void stage(String name, ConfigMapInformer informer, Step step) throws IOException {
         stage++;
-        var done = new CompletableFuture<String>();
-        Thread.ofPlatform().daemon().start(() -> {
-            try {
-                step.run();
-                done.complete("");
-            } catch (IOException | RuntimeException | AssertionError e) {
-                done.complete(e.toString());
-            }
+        var task = new FutureTask<>(() -> {
+            step.run();
+            return true;
         });
-        long pauseNanos = writeUntil(done::isDone);
-        if (!done.join().isEmpty()) {
-            throw new IOException(done.join());
+        Thread.ofPlatform().daemon().start(task);
+        long pauseNanos = writeUntil(task::isDone);
+        if (task.state() == Future.State.FAILED) {
+            throw new IOException(task.exceptionNow());
         }
         int last = writes + WRITES_OF_STAGE;
         pauseNanos = Math.max(pauseNanos, writeUntil(() -> writes >= last));

@@ -1,6 +1,5 @@
 package io.althing.bench.overview;
 
-import io.althing.bench.harness.BenchReport;
 import io.althing.bench.harness.Figures;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,7 +23,7 @@ import java.util.stream.DoubleStream;
 ///
 /// A turn has a name such as `etcd.althing`. Each of its figures is a line such as
 /// `etcd.althing.requests/s=11414`.
-final class OverviewPage implements BenchReport {
+final class OverviewPage {
     static final String PUBLISHED = "docs/understand/performance/overview.md";
     static final List<String> READMES = List.of("README.md", "README.zh.md");
 
@@ -59,8 +58,7 @@ final class OverviewPage implements BenchReport {
         }
     }
 
-    @Override
-    public void add(String turn, String system, Figures figures) throws IOException {
+    void add(String turn, String system, Figures figures) throws IOException {
         saved.remove(turn.substring(0, turn.indexOf('.')) + ".failure");
         saved.put(turn + ".system", system);
         saved.put(turn + ".origin", origin);
@@ -116,8 +114,7 @@ final class OverviewPage implements BenchReport {
         return number(row.name() + ".peer." + figure);
     }
 
-    @Override
-    public String markdown() throws IOException {
+    String markdown() throws IOException {
         return template().render("overview.md");
     }
 
