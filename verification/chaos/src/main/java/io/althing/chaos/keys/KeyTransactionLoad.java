@@ -163,17 +163,7 @@ public final class KeyTransactionLoad implements ClientLoad {
                     .endings()
                     .forEach((ending, count) -> endings.merge("transactions " + ending, count, Long::sum));
         }
-        return new ClientHistory() {
-            @Override
-            public CheckCounts check() {
-                return new CheckCounts(checks.get(), 0);
-            }
-
-            @Override
-            public Stream<String> lines() {
-                return Stream.empty();
-            }
-        };
+        return () -> new ClientHistory.CheckCounts(checks.get(), 0);
     }
 
     @Override

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Measures availability during every load. It runs a [ContinuousWriter] and a [RetryingWriter],
@@ -69,36 +70,30 @@ public final class AvailabilityProbe implements AutoCloseable {
     /// Returns whether a write through this member succeeds within the limit. Failed writes are
     /// retried.
     public boolean writesThrough(int member, Duration limit) {
-        String value = "w" + ++written;
-        return write(probeWrites.command(Bytes.utf8("healed"), value), List.of(value), member, limit) != null;
+        // Each attempt needs a unique value, so that the checks can tell which attempt took effect.
+        return write(() -> probeWrites.command(Bytes.utf8("healed"), "w" + ++written), member, limit) != null;
     }
 
     /// Retries a write until it gets a response, and returns its result. Returns null if the limit
     /// passes first.
     ///
+    /// @param attempts creates the command of each attempt
     /// @param member the index of the member to use, or a negative number to try all members in
     ///     turn
     @Nullable
-    CommandResult write(Command command, List<String> values, int member, Duration limit) {
+    CommandResult write(Supplier<Command> attempts, int member, Duration limit) {
         long endNanos = System.nanoTime() + limit.toNanos();
-        Command next = command;
-        List<String> itsValues = values;
         for (int attempt = 0; System.nanoTime() - endNanos < 0; attempt++) {
             int through = member < 0 ? attempt % recorder.size() : member;
             CompletableFuture<RecordedCall> done = new CompletableFuture<>();
-            Command asked = next;
-            List<String> mayWrite = itsValues;
-            recorder.execute(() -> recorder.write(DRIVER, through, asked, mayWrite, done::complete));
+            Command command = attempts.get();
+            List<String> values =
+                    command instanceof Command.Put put ? List.of(put.value().toString()) : List.of();
+            recorder.execute(() -> recorder.write(DRIVER, through, command, values, done::complete));
             RecordedCall recordedCall = done.orTimeout(2 * GrpcRequestRecorder.GIVE_UP_MILLIS, TimeUnit.MILLISECONDS)
                     .join();
             if (recordedCall.ending() == RecordedCall.Ending.ANSWERED) {
                 return recordedCall.result();
-            }
-            if (command instanceof Command.Put put) {
-                // Each attempt needs a unique value, so that the checks can tell which attempt took effect.
-                String value = "w" + ++written;
-                next = new Command.Put(put.key(), Bytes.utf8(value), 0, true, false, false);
-                itsValues = List.of(value);
             }
             LockSupport.parkNanos(AGAIN_NANOS);
         }

@@ -15,13 +15,11 @@ public final class CallTimeline {
     ///
     /// @param medianMicros the median latency of the successful calls
     /// @param slowMicros the 99th percentile of their latency
-    /// @param failed the number of failed calls
-    public record Second(int answered, long medianMicros, long slowMicros, int failed) {}
+    public record Second(int answered, long medianMicros, long slowMicros) {}
 
     private final long beganNanos;
     private final List<Second> seconds = new ArrayList<>();
     private LongStream.Builder micros = LongStream.builder();
-    private int failed;
     private long calls;
     private long[] successes = new long[1024];
     private int successCount;
@@ -34,11 +32,9 @@ public final class CallTimeline {
     synchronized void ended(RecordedCall recordedCall, long atNanos) {
         turnTo(atNanos);
         calls++;
-        if (recordedCall.result() == null) {
-            failed++;
-            return;
+        if (recordedCall.result() != null) {
+            micros.add((atNanos - recordedCall.begunNanos) / 1_000);
         }
-        micros.add((atNanos - recordedCall.begunNanos) / 1_000);
     }
 
     /// Records a successful write of the [ContinuousWriter]. A time before the previous one is
@@ -54,9 +50,8 @@ public final class CallTimeline {
     private void turnTo(long nowNanos) {
         while (nowNanos - beganNanos >= (seconds.size() + 1) * SECOND) {
             long[] sorted = micros.build().sorted().toArray();
-            seconds.add(new Second(sorted.length, at(sorted, 0.5), at(sorted, 0.99), failed));
+            seconds.add(new Second(sorted.length, at(sorted, 0.5), at(sorted, 0.99)));
             micros = LongStream.builder();
-            failed = 0;
         }
     }
 

@@ -14,6 +14,8 @@ public interface ClientHistory {
     /// @throws AssertionError if the responses contradict each other or the log
     CheckCounts check();
 
-    /// Returns the whole history as lines of text, for analyzing a failure.
-    Stream<String> lines();
+    /// Returns the whole history as lines of text, for analyzing a failure. Empty if the load keeps none.
+    default Stream<String> lines() {
+        return Stream.empty();
+    }
 }

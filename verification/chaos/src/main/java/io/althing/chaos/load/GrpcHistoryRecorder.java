@@ -90,7 +90,7 @@ final class GrpcHistoryRecorder {
             observed++;
             firstToldNanos.putIfAbsent(revision, System.nanoTime());
             List<KeyEvent> known = revision <= since ? null : history.putIfAbsent(revision, List.copyOf(happened));
-            if (known != null && !isSame(known, happened)) {
+            if (known != null && !withoutPrevious(known).equals(withoutPrevious(happened))) {
                 throw new AssertionError("revision " + revision + " is " + happened + " on m" + memberWatch.member
                         + ", on another member it is " + known);
             }
@@ -100,15 +100,12 @@ final class GrpcHistoryRecorder {
         }
     }
 
-    /// Compares two lists of events. Previous values are ignored, because they may be compacted on
-    /// one member and not on another.
-    private static boolean isSame(List<KeyEvent> some, List<KeyEvent> others) {
-        boolean isSame = some.size() == others.size();
-        for (int i = 0; isSame && i < some.size(); i++) {
-            isSame = some.get(i).isDelete() == others.get(i).isDelete()
-                    && some.get(i).pair().equals(others.get(i).pair());
-        }
-        return isSame;
+    /// Removes the previous values for a comparison, because they may be compacted on one member
+    /// and not on another.
+    private static List<KeyEvent> withoutPrevious(List<KeyEvent> keyEvents) {
+        return keyEvents.stream()
+                .map(each -> new KeyEvent(each.isDelete(), each.pair(), null))
+                .toList();
     }
 
     private final class MemberWatch implements WatchConnection.Listener {

@@ -8,7 +8,6 @@ import io.althing.store.command.CommandResult;
 import io.althing.store.command.RangeQuery;
 import io.althing.testkit.peer.MemberClient;
 import io.etcd.jetcd.api.CompactionRequest;
-import io.etcd.jetcd.api.CompactionResponse;
 import io.etcd.jetcd.api.KVGrpc;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
@@ -128,17 +127,15 @@ final class GrpcRequestRecorder implements AutoCloseable {
         KVGrpc.KVStub stub = stub(member);
         switch (command) {
             case Command.Put put ->
-                stub.put(EtcdConverter.put(put), new Answer<>(recordedCall, then, EtcdConverter::result));
+                stub.put(EtcdConverter.put(put), observer(recordedCall, then, EtcdConverter::result));
             case Command.DeleteRange delete ->
-                stub.deleteRange(EtcdConverter.delete(delete), new Answer<>(recordedCall, then, EtcdConverter::result));
+                stub.deleteRange(EtcdConverter.delete(delete), observer(recordedCall, then, EtcdConverter::result));
             case Command.Transaction transaction ->
-                stub.txn(
-                        EtcdConverter.transaction(transaction),
-                        new Answer<>(recordedCall, then, EtcdConverter::result));
+                stub.txn(EtcdConverter.transaction(transaction), observer(recordedCall, then, EtcdConverter::result));
             case Command.Compact(var revision, var _) ->
                 stub.compact(
                         CompactionRequest.newBuilder().setRevision(revision).build(),
-                        new Answer<CompactionResponse>(
+                        observer(
                                 recordedCall,
                                 then,
                                 done -> new CommandResult.Compacted(
@@ -159,8 +156,7 @@ final class GrpcRequestRecorder implements AutoCloseable {
             }
             then.accept(ended);
         };
-        stub(member)
-                .range(EtcdConverter.range(query, isLocal), new Answer<>(recordedCall, noted, EtcdConverter::result));
+        stub(member).range(EtcdConverter.range(query, isLocal), observer(recordedCall, noted, EtcdConverter::result));
     }
 
     private KVGrpc.KVStub stub(int member) {
@@ -173,53 +169,47 @@ final class GrpcRequestRecorder implements AutoCloseable {
         return recordedCall;
     }
 
-    /// Receives the single response of a call.
-    private final class Answer<A> implements StreamObserver<A> {
-        private final RecordedCall recordedCall;
-        private final Consumer<RecordedCall> then;
-        private final Function<A, CommandResult> read;
-        private @Nullable CommandResult commandResult;
+    /// Returns an observer that receives the single response of a call.
+    private <A> StreamObserver<A> observer(
+            RecordedCall recordedCall, Consumer<RecordedCall> then, Function<A, CommandResult> read) {
+        return new StreamObserver<>() {
+            private @Nullable CommandResult commandResult;
 
-        Answer(RecordedCall recordedCall, Consumer<RecordedCall> then, Function<A, CommandResult> read) {
-            this.recordedCall = recordedCall;
-            this.then = then;
-            this.read = read;
-        }
-
-        @Override
-        public void onNext(A answer) {
-            commandResult = read.apply(answer);
-        }
-
-        @Override
-        public void onError(Throwable error) {
-            long atNanos = System.nanoTime();
-            CommandResult.Failure failure = CallErrors.failure(error);
-            if (failure != null) {
-                var failed = new CommandResult.Failed(recordedCall.floorRevision, failure);
-                end(RecordedCall.Ending.ANSWERED, failed, atNanos);
-            } else {
-                end(CallErrors.of(error), null, atNanos);
+            @Override
+            public void onNext(A answer) {
+                commandResult = read.apply(answer);
             }
-        }
 
-        @Override
-        public void onCompleted() {
-            var how = commandResult == null ? RecordedCall.Ending.UNKNOWN : RecordedCall.Ending.ANSWERED;
-            end(how, commandResult, System.nanoTime());
-        }
-
-        private void end(RecordedCall.Ending how, @Nullable CommandResult result, long atNanos) {
-            execute(() -> {
-                open--;
-                recordedCall.end(how, result, atNanos);
-                callTimeline.ended(recordedCall, atNanos);
-                if (result != null) {
-                    observedRevision = Math.max(observedRevision, result.revision());
+            @Override
+            public void onError(Throwable error) {
+                long atNanos = System.nanoTime();
+                CommandResult.Failure failure = CallErrors.failure(error);
+                if (failure != null) {
+                    var failed = new CommandResult.Failed(recordedCall.floorRevision, failure);
+                    end(RecordedCall.Ending.ANSWERED, failed, atNanos);
+                } else {
+                    end(CallErrors.of(error), null, atNanos);
                 }
-                then.accept(recordedCall);
-            });
-        }
+            }
+
+            @Override
+            public void onCompleted() {
+                var how = commandResult == null ? RecordedCall.Ending.UNKNOWN : RecordedCall.Ending.ANSWERED;
+                end(how, commandResult, System.nanoTime());
+            }
+
+            private void end(RecordedCall.Ending how, @Nullable CommandResult result, long atNanos) {
+                execute(() -> {
+                    open--;
+                    recordedCall.end(how, result, atNanos);
+                    callTimeline.ended(recordedCall, atNanos);
+                    if (result != null) {
+                        observedRevision = Math.max(observedRevision, result.revision());
+                    }
+                    then.accept(recordedCall);
+                });
+            }
+        };
     }
 
     @Override

@@ -71,7 +71,7 @@ public final class KeyValueLoad implements ClientLoad {
         });
         availabilityProbe.stop();
         Command wipe = new Command.DeleteRange(new KeyRange(Bytes.EMPTY, null), true);
-        CommandResult wiped = availabilityProbe.write(wipe, List.of(), -1, WIPE_LIMIT);
+        CommandResult wiped = availabilityProbe.write(() -> wipe, -1, WIPE_LIMIT);
         if (wiped == null) {
             throw new AssertionError("not within " + WIPE_LIMIT.toSeconds() + " s: everything is deleted");
         }

@@ -8,13 +8,15 @@ import io.althing.store.data.Bytes;
 import io.etcd.jetcd.api.LeaseGrantRequest;
 import io.etcd.jetcd.api.LeaseGrpc;
 import io.etcd.jetcd.api.LeaseKeepAliveRequest;
-import io.etcd.jetcd.api.LeaseKeepAliveResponse;
 import io.etcd.jetcd.api.LeaseRevokeRequest;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /// Clients that take locks as etcd's clients do. A client acquires a lock by creating its key,
 /// attached to a lease that the client keeps alive. Some holders pause and then, like real
@@ -79,6 +81,29 @@ final class LeaseLockClients {
         holder.grant(ttlSeconds);
     }
 
+    /// Returns an observer that passes the first response of a call to a callback on the recorder's
+    /// thread. The callback receives empty if the call ends without a response.
+    private <A> StreamObserver<A> firstResponse(Consumer<Optional<A>> then) {
+        var first = new CompletableFuture<Optional<A>>();
+        var _ = first.thenAccept(response -> recorder.execute(() -> then.accept(response)));
+        return new StreamObserver<>() {
+            @Override
+            public void onNext(A next) {
+                first.complete(Optional.of(next));
+            }
+
+            @Override
+            public void onError(Throwable error) {
+                first.complete(Optional.empty());
+            }
+
+            @Override
+            public void onCompleted() {
+                first.complete(Optional.empty());
+            }
+        };
+    }
+
     private final class Holder {
         private final RecordedLease recordedLease;
         private final ProtectedCounter protectedCounter;
@@ -114,7 +139,7 @@ final class LeaseLockClients {
                     .setID(recordedLease.leaseId)
                     .setTTL(ttlSeconds)
                     .build();
-            leases().leaseGrant(request, new SingleResponse<>(recorder, answer -> {
+            leases().leaseGrant(request, firstResponse(answer -> {
                 if (answer.isEmpty()) {
                     end();
                 } else if (!isOver) {
@@ -127,8 +152,7 @@ final class LeaseLockClients {
 
         private void keepAlive() {
             long sentNanos = System.nanoTime();
-            StreamObserver<LeaseKeepAliveRequest> stream = leases().leaseKeepAlive(new SingleResponse<
-                    LeaseKeepAliveResponse>(recorder, answer -> {
+            StreamObserver<LeaseKeepAliveRequest> stream = leases().leaseKeepAlive(firstResponse(answer -> {
                 if (isOver || answer.isEmpty()) {
                     return;
                 }
@@ -206,7 +230,7 @@ final class LeaseLockClients {
                             LeaseRevokeRequest.newBuilder()
                                     .setID(recordedLease.leaseId)
                                     .build(),
-                            new SingleResponse<>(recorder, answer -> {}));
+                            firstResponse(answer -> {}));
         }
 
         private void end() {

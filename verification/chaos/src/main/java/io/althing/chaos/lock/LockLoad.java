@@ -88,19 +88,17 @@ public final class LockLoad implements ClientLoad {
         chaosCluster.awaitEqualStates(LIMIT);
         MemberProcess witness = chaosCluster.members().getLast();
         LockEvents lockEvents = read(witness);
-        ClientHistory clientHistory = new LockHistory(
+        readUpTo = lockEvents.revision();
+        return new LockHistory(
                 lockLogCheck,
                 lockEvents,
                 lockClientReports,
                 lockClientReports.takeReports(),
-                revisionClock.observedTimes(),
+                revisionClock.takeObservedTimes(),
                 lockClientProcesses.takeFaults(),
                 lostUpdateCheck,
                 registerServer.takeWrites(),
                 lockStatistics);
-        revisionClock.forget();
-        readUpTo = lockEvents.revision();
-        return clientHistory;
     }
 
     private boolean isNothingHeld() {

@@ -88,24 +88,21 @@ final class RevisionClock implements AutoCloseable {
         seen.add(new Observation(atNanos, revision));
     }
 
-    /// Returns a snapshot of all observations since the last call of [#forget].
-    synchronized ObservedTimes observedTimes() {
-        List<Observation> sorted = new ArrayList<>(seen);
-        sorted.sort(Comparator.comparingLong(Observation::atNanos));
+    /// Returns all observations so far and forgets them, because the checks of later histories do
+    /// not need them.
+    synchronized ObservedTimes takeObservedTimes() {
+        seen.sort(Comparator.comparingLong(Observation::atNanos));
         NavigableMap<Long, Long> firstNanos = new TreeMap<>();
-        for (Observation each : sorted) {
+        for (Observation each : seen) {
             if (firstNanos.ceilingKey(each.revision) == null) {
                 firstNanos.put(each.revision, each.atNanos);
             }
         }
-        return new ObservedTimes(firstNanos, List.copyOf(disruptions), List.copyOf(leaders));
-    }
-
-    /// Discards all observations so far, because the checks of later histories do not need them.
-    synchronized void forget() {
+        var taken = new ObservedTimes(firstNanos, List.copyOf(disruptions), List.copyOf(leaders));
         seen.clear();
         disruptions.clear();
         leaders.clear();
+        return taken;
     }
 
     @Override

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.SequencedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
@@ -26,7 +27,7 @@ final class MessageProducers {
     private final SplittableRandom random;
     private final AtomicLong numbers = new AtomicLong();
     private final List<Thread> threads = new ArrayList<>();
-    private SequencedMap<Long, PublishedMessage> sent = new TreeMap<>();
+    private final SequencedMap<Long, PublishedMessage> sent = new ConcurrentSkipListMap<>();
     private volatile boolean isOver;
 
     MessageProducers(Althing althing, Topic topic, SplittableRandom random) {
@@ -56,9 +57,8 @@ final class MessageProducers {
         long dueMillis = isDelayed ? System.currentTimeMillis() + its.nextInt(DELAY_MILLIS_MAX) : 0;
         NewMessage message = NewMessage.of(Long.toString(number)).orderKey(orderKey);
         // Record the message before sending it, because a consumer may receive it before the response arrives.
-        PublishedMessage unknown =
-                new PublishedMessage(number, orderKey, dueMillis, hasKey, PublishedMessage.Outcome.UNKNOWN);
-        put(unknown);
+        PublishedMessage unknown = new PublishedMessage(number, orderKey, dueMillis, hasKey, false);
+        sent.put(number, unknown);
         try {
             if (isDelayed) {
                 topic.publishAt(Instant.ofEpochMilli(dueMillis), message).await();
@@ -71,14 +71,10 @@ final class MessageProducers {
             } else {
                 topic.publish(message).await();
             }
-            put(new PublishedMessage(number, orderKey, dueMillis, hasKey, PublishedMessage.Outcome.ACKNOWLEDGED));
+            sent.put(number, new PublishedMessage(number, orderKey, dueMillis, hasKey, true));
         } catch (AlthingException _) {
             // The message stays recorded with an unknown outcome.
         }
-    }
-
-    private synchronized void put(PublishedMessage message) {
-        sent.put(message.number(), message);
     }
 
     /// Ends all producers, and waits for their last responses.
@@ -88,13 +84,13 @@ final class MessageProducers {
         threads.clear();
     }
 
-    synchronized SequencedMap<Long, PublishedMessage> all() {
+    SequencedMap<Long, PublishedMessage> all() {
         return new TreeMap<>(sent);
     }
 
     /// Discards the recorded messages, and returns the number that the next message will have.
-    synchronized long forget() {
-        sent = new TreeMap<>();
+    long forget() {
+        sent.clear();
         return numbers.get() + 1;
     }
 }

@@ -8,18 +8,9 @@ import java.util.Locale;
 /// @param orderKey the order key, or an empty string if the message has none
 /// @param notBeforeMillis the due time of a delayed message, or 0 if it is not delayed
 /// @param hasKey whether the same commit also wrote the key that [#key] returns
-record PublishedMessage(long number, String orderKey, long notBeforeMillis, boolean hasKey, Outcome outcome) {
-    enum Outcome {
-        ACKNOWLEDGED,
-        /// The producer got no response in time.
-        UNKNOWN
-    }
-
+/// @param isAcknowledged false if the producer got no response in time, so the outcome is unknown
+record PublishedMessage(long number, String orderKey, long notBeforeMillis, boolean hasKey, boolean isAcknowledged) {
     static final String KEYS = "messages/";
-
-    boolean isAcknowledged() {
-        return outcome == Outcome.ACKNOWLEDGED;
-    }
 
     /// Returns the key that is written in the same commit as this message, if `hasKey` is set.
     String key() {
@@ -32,7 +23,7 @@ record PublishedMessage(long number, String orderKey, long notBeforeMillis, bool
                 Locale.ROOT,
                 "%d %s%s%s%s",
                 number,
-                outcome,
+                isAcknowledged ? "ACKNOWLEDGED" : "UNKNOWN",
                 orderKey.isEmpty() ? "" : " in order of " + orderKey,
                 notBeforeMillis == 0 ? "" : " due at " + notBeforeMillis,
                 hasKey ? " with a key" : "");

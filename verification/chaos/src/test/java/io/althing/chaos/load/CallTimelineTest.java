@@ -55,7 +55,7 @@ class CallTimelineTest {
         callTimeline.ended(call(0, 8_000_000, true), 8_000_000);
         callTimeline.ended(call(0, 9_000_000, false), 9_000_000);
         assertThat(callTimeline.seconds(2 * SECOND))
-                .containsExactly(new CallTimeline.Second(2, 8_000, 8_000, 1), new CallTimeline.Second(0, 0, 0, 0));
+                .containsExactly(new CallTimeline.Second(2, 8_000, 8_000), new CallTimeline.Second(0, 0, 0));
         assertThat(callTimeline.calls()).isEqualTo(3);
     }
 }

@@ -53,7 +53,7 @@ class LockHistoryTest {
                         lockScenario.log(),
                         lockClientReports,
                         lockClientReports.takeReports(),
-                        revisionClock.observedTimes(),
+                        revisionClock.takeObservedTimes(),
                         processFaults,
                         new LostUpdateCheck(),
                         writes,

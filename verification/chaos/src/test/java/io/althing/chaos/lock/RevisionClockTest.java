@@ -14,7 +14,7 @@ class RevisionClockTest {
         revisionClock.observed(300, 12);
         revisionClock.observed(100, 10);
         revisionClock.observed(200, 9);
-        RevisionClock.ObservedTimes observedTimes = revisionClock.observedTimes();
+        RevisionClock.ObservedTimes observedTimes = revisionClock.takeObservedTimes();
         assertThat(observedTimes.atLatestNanos(9)).isEqualTo(100);
         assertThat(observedTimes.atLatestNanos(11)).isEqualTo(300);
         assertThat(observedTimes.atLatestNanos(13)).isEqualTo(Long.MAX_VALUE);

@@ -3,17 +3,16 @@ package io.althing.chaos.message;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.althing.chaos.message.PublishedMessage.Outcome;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class MessageHistoryTest {
-    private static final PublishedMessage FIRST = new PublishedMessage(1, "key", 0, false, Outcome.ACKNOWLEDGED);
-    private static final PublishedMessage SECOND = new PublishedMessage(2, "key", 0, false, Outcome.ACKNOWLEDGED);
-    private static final PublishedMessage UNKNOWN = new PublishedMessage(3, "", 0, true, Outcome.UNKNOWN);
-    private static final PublishedMessage DELAYED = new PublishedMessage(4, "", 1_000, false, Outcome.ACKNOWLEDGED);
+    private static final PublishedMessage FIRST = new PublishedMessage(1, "key", 0, false, true);
+    private static final PublishedMessage SECOND = new PublishedMessage(2, "key", 0, false, true);
+    private static final PublishedMessage UNKNOWN = new PublishedMessage(3, "", 0, true, false);
+    private static final PublishedMessage DELAYED = new PublishedMessage(4, "", 1_000, false, true);
 
     private static MessageHistory history(Set<String> keys, List<PublishedMessage> sent, ProcessedMessage... receipts) {
         return new MessageHistory(

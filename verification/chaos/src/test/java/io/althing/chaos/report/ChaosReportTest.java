@@ -26,7 +26,7 @@ class ChaosReportTest {
                 List.of(new Statistic("locks <handed> over", "17")),
                 1,
                 runTimeline,
-                List.of(new CallTimeline.Second(90, 1_000, 9_000, 0), new CallTimeline.Second(0, 0, 0, 7))));
+                List.of(new CallTimeline.Second(90, 1_000, 9_000), new CallTimeline.Second(0, 0, 0))));
     }
 
     private void happened(FaultKind kind, long gapMillis, boolean isOverlapped) {
