@@ -12,19 +12,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Shifts the wall clocks of member processes with libfaketime. Their monotonic clocks are not
 /// affected, just as when a system's clock is set.
-public final class WallClocks {
+///
+/// @param library the file of libfaketime, or null if the clocks cannot be shifted
+public record WallClocks(@Nullable Path library, Path folder) {
     private static final List<String> PLACES = List.of(
             "/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1",
             "/usr/lib/aarch64-linux-gnu/faketime/libfaketimeMT.so.1",
             "/usr/lib64/faketime/libfaketimeMT.so.1");
-
-    private final @Nullable Path library;
-    private final Path folder;
-
-    private WallClocks(@Nullable Path library, Path folder) {
-        this.library = library;
-        this.folder = folder;
-    }
 
     /// Returns clocks that show the machine's time and cannot be shifted.
     public static WallClocks ofMachine(Path folder) {

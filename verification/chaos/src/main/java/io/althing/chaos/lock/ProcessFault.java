@@ -8,10 +8,6 @@ import java.util.List;
 /// @param fromNanos the time at which the process was paused or killed
 /// @param untilNanos the end of the pause, or [Long#MAX_VALUE] for a kill
 record ProcessFault(List<Long> sessions, long fromNanos, long untilNanos) {
-    ProcessFault {
-        sessions = List.copyOf(sessions);
-    }
-
     boolean isKill() {
         return untilNanos == Long.MAX_VALUE;
     }

@@ -13,18 +13,13 @@ import java.net.http.HttpResponse;
 
 /// A lock-protected number that is stored outside the cluster, in the [RegisterServer]. Only
 /// fencing tokens protect it from a former holder.
-public final class ProtectedRegister implements ProtectedResource {
+public record ProtectedRegister(URI register) implements ProtectedResource {
     /// The HTTP header that says whether the holder's last check found its grant safe.
     public static final String BELIEF = "Believed-Safe";
 
     public static final int STALE = 409;
 
-    private final HttpClient http = HttpClient.newHttpClient();
-    private final URI register;
-
-    ProtectedRegister(URI register) {
-        this.register = register;
-    }
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     private HttpRequest.Builder request(Grant grant) {
         Fence fence = Fence.of(grant);
@@ -33,7 +28,7 @@ public final class ProtectedRegister implements ProtectedResource {
 
     private String ask(HttpRequest request) {
         try {
-            HttpResponse<String> answer = http.send(request, HttpResponse.BodyHandlers.ofString());
+            HttpResponse<String> answer = HTTP.send(request, HttpResponse.BodyHandlers.ofString());
             if (answer.statusCode() == STALE) {
                 throw new StaleTokenException(answer.body(), null);
             }
