@@ -401,12 +401,6 @@ final class MemberComponents {
         @Override
         public void report(RaftEvent raftEvent) {
             elections.log(raftEvent);
-            if (raftEvent instanceof RaftEvent.HistoryDiffers differs) {
-                String reason = "the leader " + nameOf(differs.leader()) + " lacks committed writes that this member"
-                        + " has. This member stops, because its data may be their last copy: see \"When the leader"
-                        + " lacks committed writes\" in docs/operate/members.md";
-                environment.fatalErrorHandler().rejectedByPeers(reason);
-            }
         }
 
         @Override

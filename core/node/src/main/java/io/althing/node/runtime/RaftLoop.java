@@ -35,6 +35,10 @@ final class RaftLoop {
     /// How often request deadlines and periodic tasks are checked.
     private static final long TICK_NANOS = 100_000_000L;
 
+    private static final String HISTORY_DIFFERS = "the leader lacks committed writes that this member has. This member"
+            + " stops, because its data may be their last copy: see \"When the leader lacks committed writes\" in"
+            + " docs/operate/members.md";
+
     /// Receives the effects that other parts of the member execute.
     interface EffectHandler {
         void persist(List<RaftEffect.Persist> batch);
@@ -227,7 +231,14 @@ final class RaftLoop {
             case RaftEffect.InstallSnapshot install -> effectHandler.installSnapshot(install);
             case RaftEffect.RoleChanged changed -> roleChanged(changed);
             case RaftEffect.ConfigurationChanged changed -> effectHandler.configurationChanged(changed);
-            case RaftEffect.Report(var raftEvent) -> effectHandler.report(raftEvent);
+            case RaftEffect.Report(var raftEvent) -> report(raftEvent);
+        }
+    }
+
+    private void report(RaftEvent raftEvent) {
+        effectHandler.report(raftEvent);
+        if (raftEvent instanceof RaftEvent.HistoryDiffers) {
+            environment.fatalErrorHandler().rejectedByPeers(HISTORY_DIFFERS);
         }
     }
 

@@ -55,7 +55,7 @@ class RestoredDirectoryTest {
             cluster.start(keeper);
             cluster.virtualEnvironment.run(5 * SECOND, () -> false);
             assertThat(cluster.members()).hasSize(2);
-            assertThat(cluster.stopReason(keeper)).contains("the leader m" + leader + " lacks committed writes");
+            assertThat(cluster.stopReason(keeper)).contains("the leader lacks committed writes");
         }
         assertThat(cluster.put(leader, "later", "1")).isInstanceOf(Outcome.Answered.class);
     }
