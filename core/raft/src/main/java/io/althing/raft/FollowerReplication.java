@@ -5,14 +5,17 @@ import io.althing.raft.log.LogPosition;
 import io.althing.raft.log.SnapshotMetadata;
 import io.althing.raft.membership.MemberId;
 import java.util.List;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// The follower's side of replication: handles appends, heartbeats and snapshots from the leader
 /// (Raft §5.3, §7), and forwards linearizable reads to it.
 final class FollowerReplication {
     private final RaftState raftState;
-    private final TreeSet<Long> requestedReads = new TreeSet<>();
+
+    /// The reads that wait for the leader by id, each with the committed index at its request.
+    private final TreeMap<Long, Long> requestedReads = new TreeMap<>();
+
     private final long committedBeforeStart;
 
     FollowerReplication(RaftState raftState, long committedBeforeStart) {
@@ -52,12 +55,15 @@ final class FollowerReplication {
         accept(from, request, request.entries());
     }
 
+    private long committedIndex() {
+        return Math.max(raftState.log.commitIndex(), committedBeforeStart);
+    }
+
     /// Returns an index at which the leader's log differs from this member's committed entries, or 0.
     /// It is enough to compare the last entry that both have (Raft §5.3, Log Matching).
     private long conflictWithCommitted(RaftMessage.AppendRequest request) {
-        long committed = Math.max(raftState.log.commitIndex(), committedBeforeStart);
         long count = Math.min(
-                request.entries().size(), committed - request.previous().index());
+                request.entries().size(), committedIndex() - request.previous().index());
         if (count < 0) {
             return 0;
         }
@@ -148,12 +154,19 @@ final class FollowerReplication {
             raftState.out.add(new RaftEffect.ReadRefused(readId, RefusalReason.NO_LEADER));
             return;
         }
-        requestedReads.add(readId);
+        requestedReads.put(readId, committedIndex());
         raftState.out.send(leader, new RaftMessage.ReadIndexRequest(raftState.term(), readId));
     }
 
-    void onReadIndexReply(RaftMessage.ReadIndexReply reply) {
-        if (!requestedReads.remove(reply.readId())) {
+    void onReadIndexReply(MemberId from, RaftMessage.ReadIndexReply reply) {
+        Long committed = requestedReads.remove(reply.readId());
+        if (committed == null) {
+            return;
+        }
+        // A read index covers all that was committed before its request. This finds a second leader of one
+        // term, whose entries look like those of the first.
+        if (reply.index() >= 0 && reply.index() < committed) {
+            raftState.report(new RaftEvent.HistoryDiffers(from, raftState.term(), committed));
             return;
         }
         raftState.out.add(
@@ -165,7 +178,7 @@ final class FollowerReplication {
     /// Refuses all reads that wait for the leader's answer, because the term or the leader has
     /// changed.
     void leaderChanged() {
-        for (long readId : requestedReads) {
+        for (long readId : requestedReads.keySet()) {
             raftState.out.add(new RaftEffect.ReadRefused(readId, RefusalReason.LEADERSHIP_LOST));
         }
         requestedReads.clear();

@@ -165,7 +165,7 @@ public final class Raft {
             }
             case RaftMessage.TimeoutNow timeoutNow -> elections.timeoutNow();
             case RaftMessage.ReadIndexRequest(var term, var readId) -> onReadIndexRequest(from, readId);
-            case RaftMessage.ReadIndexReply reply -> followerReplication.onReadIndexReply(reply);
+            case RaftMessage.ReadIndexReply reply -> followerReplication.onReadIndexReply(from, reply);
         }
     }
 

@@ -31,7 +31,7 @@ public sealed interface RaftEvent {
     /// A requested leadership transfer failed.
     record TransferFailed(MemberId to, long term, String reason) implements RaftEvent {}
 
-    /// The leader has committed another entry at `index` than this member, which ignores its entries.
+    /// The leader lacks the entry that this member has committed at `index`, so its message is ignored.
     /// That is impossible unless members have lost durable writes. The caller should stop the member.
     record HistoryDiffers(MemberId leader, long term, long index) implements RaftEvent {}
 }

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.node.Outcome;
 import io.althing.raft.membership.MemberId;
+import io.althing.store.command.RangeQuery;
+import io.althing.store.data.Bytes;
+import io.althing.store.data.KeyRange;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,25 +21,34 @@ class RestoredDirectoryTest {
     @TempDir
     Path root;
 
-    /// @param newWrites the writes of the new leader; fewer or more than it has lost
+    /// @param newWrites the writes of the new leader; fewer or more than the ten that it has lost
     /// @param isFlushed whether the third member's store has the lost writes, and not only its journal
+    /// @param isSameTerm whether the new leader gets the term in which the lost writes were made
     @ParameterizedTest
-    @CsvSource({"0, false", "3, false", "30, false", "0, true", "3, true", "30, true"})
-    void theMemberWithTheLastCopyStopsAndKeepsIt(int newWrites, boolean isFlushed) throws IOException {
+    @CsvSource({
+        "0, false, false", "3, false, false", "30, false, false", "0, true, false", "3, true, false",
+        "30, true, false", "0, false, true", "3, false, true", "0, true, true", "3, true, true"
+    })
+    void theMemberWithTheLastCopyStopsAndKeepsIt(int newWrites, boolean isFlushed, boolean isSameTerm)
+            throws IOException {
         var cluster = new VirtualCluster(root, 91, 3, 1_000);
-        MemberId keeper = cluster.awaitLeader();
-        cluster.put(keeper, "early", "1");
-        MemberId behind = cluster.follower(keeper);
-        cluster.crash(behind);
-        MemberId restored = cluster.follower(keeper);
+        MemberId first = cluster.awaitLeader();
+        cluster.put(first, "early", "1");
+        cluster.virtualEnvironment.run(SECOND, () -> false);
+        MemberId restored = cluster.follower(first);
         cluster.crash(restored);
         Closeable oldCopy = cluster.copyData(restored);
+        MemberId other = cluster.follower(first);
+        MemberId behind = isSameTerm ? first : other;
+        MemberId keeper = isSameTerm ? other : first;
         cluster.start(restored);
-        assertThat(cluster.awaitLeader()).isEqualTo(keeper);
+        cluster.crash(behind);
+        cluster.awaitLeader();
         for (int i = 0; i < 10; i++) {
             assertThat(cluster.put(keeper, "lost" + i, "1")).isInstanceOf(Outcome.Answered.class);
         }
         cluster.virtualEnvironment.run(SECOND, () -> false);
+        long lostTerm = cluster.member(keeper).store().applied().term();
         if (isFlushed) {
             cluster.member(keeper).store().flush();
         }
@@ -49,10 +61,13 @@ class RestoredDirectoryTest {
         for (int i = 0; i < newWrites; i++) {
             cluster.put(leader, "new" + i, "1");
         }
+        assertThat(cluster.get(leader, "lost0")).isNull();
+        assertThat(cluster.member(leader).store().applied().term() == lostTerm).isEqualTo(isSameTerm);
 
-        // The second start shows that the first one has changed nothing.
+        // The second start shows that the first one has changed nothing. A server reads before it serves clients.
         for (int start = 0; start < 2; start++) {
             cluster.start(keeper);
+            cluster.member(keeper).read(RangeQuery.of(KeyRange.single(Bytes.utf8("early"))), _ -> {});
             cluster.virtualEnvironment.run(5 * SECOND, () -> false);
             assertThat(cluster.members()).hasSize(2);
             assertThat(cluster.stopReason(keeper)).contains("the leader lacks committed writes");
