@@ -73,8 +73,9 @@ public final class CommandFailure extends RuntimeException {
             case UnavailableException _
             when what.contains("certification path") ->
                 "name the authority of the members' certificates with --cacert, or with a --context that has it";
+            // The ID of a new member is a hash of its URLs and the current second.
             case RefusedException _
-            when what.contains("Peer URLs already exists") ->
+            when what.contains("Peer URLs already exists") || what.contains("member ID already exist") ->
                 "`ctl member list` shows the member with that URL: start it, or remove it first";
             case UnavailableException _ ->
                 "give --endpoints where members serve"
