@@ -7,7 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class CommandFailureTest {
-    /// The cluster gives the first answer if both attempts fall into the same second, and otherwise the second.
+    /// The cluster reports the ID if both attempts fall within one second, and otherwise the peer URLs.
     @ParameterizedTest
     @ValueSource(strings = {"etcdserver: member ID already exist", "etcdserver: Peer URLs already exists"})
     void aRepeatedAdditionOfAMemberNamesTheNextStep(String answer) {
