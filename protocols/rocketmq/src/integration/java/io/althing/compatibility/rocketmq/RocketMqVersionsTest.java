@@ -41,7 +41,7 @@ class RocketMqVersionsTest {
             resources/simple-orders.go,  github.com/apache/rocketmq-clients/golang/v5 v5.1.3
             """)
     void theClientSendsAndConsumesByTag(String program, String version) throws Exception {
-        Path file = Path.of("src", "test", program);
+        Path file = Path.of("../../protocols/rocketmq/src/integration", program);
         // In a folder of its own, the classic client for Python needs no other name.
         String source = Files.readString(file).replaceAll("(?m)^.*rocketmq_classic.*$", "");
         var client = new DownloadedClient(folder, file.getFileName().toString(), source, version);
