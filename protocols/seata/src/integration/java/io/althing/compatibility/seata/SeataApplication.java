@@ -57,6 +57,7 @@ final class SeataApplication implements AutoCloseable {
     private final SeataWireClient resources;
     private final List<Object> registrations;
     private final List<String> transactions = new ArrayList<>();
+    private final List<String> rolledBack = new ArrayList<>();
     private final List<Long> branches = new ArrayList<>();
     private final Map<Integer, String> slots = new HashMap<>();
     private final Map<String, BranchReportRequest> lastBranches = new HashMap<>();
@@ -108,7 +109,7 @@ final class SeataApplication implements AutoCloseable {
                         lastBranches.remove(xid);
                         report.setXid(xid);
                         report.setStatus(call.report);
-                        report.setApplicationData(call.report == BranchStatus.Registered ? "{\"changed\":1}" : null);
+                        report.setApplicationData(reportedData(call, report));
                         yield resources.call(report);
                     }
                     case STATUS -> global(new GlobalStatusRequest(), xid);
@@ -117,8 +118,20 @@ final class SeataApplication implements AutoCloseable {
                         lastBranches.remove(xid);
                         yield global(new GlobalCommitRequest(), xid);
                     }
-                    case ROLLBACK -> global(new GlobalRollbackRequest(), xid);
+                    case ROLLBACK -> {
+                        rolledBack.add(xid);
+                        yield global(new GlobalRollbackRequest(), xid);
+                    }
                 });
+    }
+
+    /// In Seata, a report without data erases the branch's data. A rollback that is being retried
+    /// would then make two different calls, so a report after its start repeats the data.
+    private String reportedData(Call call, BranchReportRequest report) {
+        if (call.report == BranchStatus.Registered) {
+            return "{\"changed\":1}";
+        }
+        return rolledBack.contains(report.getXid()) ? registeredData.get(report.getBranchId()) : null;
     }
 
     private GlobalBeginResponse begin(int slot, int timeoutMillis) {

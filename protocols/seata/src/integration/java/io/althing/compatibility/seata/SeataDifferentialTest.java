@@ -105,7 +105,9 @@ class SeataDifferentialTest {
                     slot,
                     pick(random, BranchType.AT, BranchType.AT, BranchType.TCC, BranchType.XA),
                     pick(random, 0, 0, 1),
-                    pick(random, "a:1", "a:2,3", "a:1;b:1", "b:1_x,2:3", "A:1", "b:中,中", ""),
+                    // Without auto-commit, Seata 2.0.0 keeps the locks on the rows that follow a conflicting
+                    // one, although it refuses the branch. So the row that can conflict alone comes last.
+                    pick(random, "a:1", "a:2,3", "b:1;a:1", "b:1_x,2:3", "A:1", "b:中,中", ""),
                     isStuck
                             ? "{\"stuck\":1,\"autoCommit\":" + random.nextBoolean() + "}"
                             : pick(random, null, "{\"autoCommit\":false}", "{\"text\":\"中\"}", trouble),
