@@ -26,7 +26,12 @@ record GraphOutline(String text, Map<String, GraphOutline> parts) {
         try {
             return describe(graph.call(), "root", new IdentityHashMap<>());
         } catch (Exception | StackOverflowError e) {
-            return new GraphOutline("failure " + e, Map.of());
+            // Kryo wraps some failures in one of its own.
+            Throwable cause = e;
+            while (cause.getCause() != null) {
+                cause = cause.getCause();
+            }
+            return new GraphOutline("failure " + cause, Map.of());
         }
     }
 
