@@ -13,8 +13,11 @@ public final class FeatureLevel {
     /// The level that version 1.1 adds.
     public static final int SECOND = 2;
 
+    /// The level that version 1.2 adds.
+    public static final int THIRD = 3;
+
     /// The level that this version of the program supports.
-    public static final int NEWEST = SECOND;
+    public static final int NEWEST = THIRD;
 
     /// The newest level that a release has; version 1.1 has level 2. The stored formats and the
     /// behaviour of the levels up to this one never change, so each change needs a higher level.
