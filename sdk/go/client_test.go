@@ -117,6 +117,24 @@ func TestStoppingAConsumerCostsNoAttempt(t *testing.T) {
 	equal(t, fmt.Sprint(first.ID, second.ID, first.Attempt+second.Attempt), "012")
 }
 
+func TestAStepMayTakeLongerThanTheTimeoutOfARequest(t *testing.T) {
+	ctx, client := t.Context(), connect(t)
+	createTopics(client, "slow")
+	check(client.Publish(ctx, "slow", althing.Message{}))
+	hasty := must(althing.New(althing.Options{Endpoints: []string{endpoint(t)}, Timeout: 2 * time.Second}))
+	defer hasty.Close()
+	go hasty.Process(ctx, from("slow"), func(_ context.Context, message althing.Message, tx *althing.Tx) error {
+		_, err := tx.Get("slow")
+		if message.Attempt == 1 {
+			time.Sleep(2200 * time.Millisecond)
+		}
+		tx.Put("slow", fmt.Append(nil, "attempt ", message.Attempt))
+		return err
+	})
+	eventually(func() bool { return must(client.Get(ctx, "slow")) != nil })
+	equal(t, string(must(client.Get(ctx, "slow"))), "attempt 1")
+}
+
 func TestADeadLetterSaysWhyItHasFailed(t *testing.T) {
 	ctx, client := t.Context(), connect(t)
 	createTopics(client, "failing")

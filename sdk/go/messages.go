@@ -49,6 +49,8 @@ type Subscription struct {
 	ProcessingTime time.Duration
 }
 
+func (s Subscription) processingTime() time.Duration { return cmp.Or(s.ProcessingTime, 5*time.Minute) }
+
 // Publish stores messages atomically and once, however often the client has to retry. The topic must exist.
 func (c *Client) Publish(ctx context.Context, topic string, messages ...Message) error {
 	producer := c.producers.take()
@@ -74,12 +76,15 @@ type StepHandler func(context.Context, Message, *Tx) error
 // Process works like [Client.Consume], but commits the handler's transaction with the acknowledgement, so that it
 // takes effect exactly once. The handler itself can run several times, so it should have no other effects.
 func (c *Client) Process(ctx context.Context, from Subscription, handler StepHandler) error {
+	// A run that begins in the first half of the processing time still ends within it.
+	limit := from.processingTime() / 2
 	step := func(ctx context.Context, message Message) error {
 		acknowledgement := &pb.Acknowledgement{Topic: from.Topic, Group: from.Group, Handles: []string{message.handle}}
-		return c.Transact(ctx, func(tx *Tx) error {
+		_, err := c.transact(ctx, limit, func(tx *Tx) error {
 			tx.request.Acknowledge = []*pb.Acknowledgement{acknowledgement}
 			return handler(ctx, message, tx)
 		})
+		return err
 	}
 	return (&consumer{Subscription: from, handler: step, commits: true}).consume(ctx, c)
 }
@@ -102,7 +107,7 @@ func (c *consumer) consume(ctx context.Context, client *Client) error {
 			Topic:              c.Topic,
 			Group:              c.Group,
 			Filter:             c.Filter,
-			ExpiresAfterMillis: c.ProcessingTime.Milliseconds(),
+			ExpiresAfterMillis: c.processingTime().Milliseconds(),
 			MoreMessages:       int32(concurrency),
 			MoreBytes:          unlimitedBytes,
 		}

@@ -24,11 +24,15 @@ const (
 // Tx is one attempt of a serializable transaction. Its reads see one snapshot and its own writes, and its changes
 // are buffered until the commit. Use it in one goroutine, and only until its function returns.
 type Tx struct {
-	client   *Client
-	ctx      context.Context
+	client *Client
+	ctx    context.Context
+	// No further attempt begins after the deadline.
 	deadline time.Time
-	request  pb.CommitKeysRequest
-	reads    map[string]int64
+	// The cluster's clock showed clusterMillis at the first read, whose response arrived at firstRead.
+	clusterMillis int64
+	firstRead     time.Time
+	request       pb.CommitKeysRequest
+	reads         map[string]int64
 	// writes has nil for a deletion.
 	writes       map[string][]byte
 	featureLevel int32
@@ -39,12 +43,13 @@ type Tx struct {
 // Transact runs body, and commits its changes atomically. After a conflict, body runs again, until the client's
 // timeout. If body returns an error, nothing changes.
 func (c *Client) Transact(ctx context.Context, body func(*Tx) error) error {
-	_, err := c.transact(ctx, body)
+	_, err := c.transact(ctx, c.options.Timeout, body)
 	return err
 }
 
-func (c *Client) transact(ctx context.Context, body func(*Tx) error) (revision int64, err error) {
-	deadline := time.Now().Add(c.options.Timeout)
+// transact repeats body after conflicts, for up to limit.
+func (c *Client) transact(ctx context.Context, limit time.Duration, body func(*Tx) error) (revision int64, err error) {
+	deadline := time.Now().Add(limit)
 	for failures := 0; ; failures++ {
 		tx := &Tx{client: c, ctx: ctx, deadline: deadline, reads: map[string]int64{}, writes: map[string][]byte{}}
 		if err = body(tx); err == nil {
@@ -130,12 +135,20 @@ func (tx *Tx) read(key, end []byte) (*pb.ReadKeysResponse, error) {
 	page, err := pb.NewKeyTransactionsClient(tx.client.reads()).Read(tx.ctx, request)
 	if err != nil {
 		tx.failure = err
-	} else if tx.request.Transaction == nil {
-		deadline := page.TimeMillis + min(max(time.Until(tx.deadline), 0), transactionTimeMax).Milliseconds()
-		tx.request.Transaction = &pb.KeyTransactionId{DeadlineMillis: deadline, Id: rand.Uint64() | 1}
+	} else if tx.firstRead.IsZero() {
+		tx.clusterMillis, tx.firstRead = page.TimeMillis, time.Now()
 		tx.request.Snapshot, tx.featureLevel = page.Snapshot, page.FeatureLevel
 	}
 	return page, err
+}
+
+// identify chooses the id, with the cluster's deadline. Doing so late lets the application take as long as it needs.
+func (tx *Tx) identify() {
+	if tx.request.Transaction == nil {
+		due := time.Since(tx.firstRead) + min(tx.client.options.Timeout, transactionTimeMax)
+		deadline := tx.clusterMillis + due.Milliseconds()
+		tx.request.Transaction = &pb.KeyTransactionId{DeadlineMillis: deadline, Id: rand.Uint64() | 1}
+	}
 }
 
 func (tx *Tx) commit() (int64, error) {
@@ -144,7 +157,7 @@ func (tx *Tx) commit() (int64, error) {
 	if tx.failure != nil || !isStep && len(tx.writes)+len(request.Messages) == 0 {
 		return 0, tx.failure
 	}
-	if request.Transaction == nil {
+	if tx.firstRead.IsZero() {
 		if _, err := tx.read(nil, nil); err != nil {
 			return 0, err
 		}
@@ -154,6 +167,7 @@ func (tx *Tx) commit() (int64, error) {
 		text := "acknowledgements, locks and sagas in a commit need feature level 2: finish the upgrade"
 		return 0, &Error{Code: codes.FailedPrecondition, Reason: "FEATURE_LEVEL", Message: text}
 	}
+	tx.identify()
 	for key, revision := range tx.reads {
 		request.Reads = append(request.Reads, &pb.KeyRead{Key: []byte(key), Revision: revision})
 	}

@@ -8,6 +8,7 @@ import queue
 import re
 import sqlite3
 import tempfile
+import time
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -124,6 +125,19 @@ class BlockingTest(unittest.TestCase):
         failure = self.client.call("Messaging.Fetch", request, messaging_pb2.FetchResponse).messages[0].failure
         self.assertEqual(failure.error, "ValueError: no stock")
         self.assertIn(f"pid {os.getpid()}", failure.consumer)
+
+    def test_a_step_may_take_longer_than_the_timeout_of_a_request(self):
+        def handle(message, step):
+            step.get("slow")
+            if message.attempt == 1:
+                time.sleep(2.2)
+            step.put("slow", f"attempt {message.attempt}")
+
+        create_topic(self.client, "slow")
+        self.client.publish("slow", "")
+        with althing.Client(ENDPOINT, timeout=2) as hasty, self.client.watch("slow", 1) as changes:
+            hasty.process("slow", "test", handle)
+            self.assertEqual(next(changes).value, b"attempt 1")
 
     def test_another_thread_can_close_a_watch(self):
         with ThreadPoolExecutor() as threads, self.client.watch("quiet") as changes:

@@ -64,7 +64,10 @@ class Attempt:
     def __init__(self, transport: Transport, message: Message | None = None) -> None:
         self._transport = transport
         self._message = message
-        self._deadline = time.monotonic() + transport.timeout
+        # No further attempt begins after this time.
+        self._deadline = time.monotonic() + ((message and message._retry_seconds) or transport.timeout)
+        # The cluster's time minus the local monotonic time.
+        self._clock_offset_millis = 0.0
         self._number = 0
         self._request = pb.CommitKeysRequest(acknowledge=[message._acknowledgement] if message else [])
         self._reads: dict[bytes, int] = {}
@@ -116,12 +119,17 @@ class Attempt:
                 self._failure = error
                 raise
             if not self._request.snapshot:
-                seconds = min(max(self._deadline - time.monotonic(), 0), _ATTEMPT_SECONDS_MAX)
-                self._request.transaction.deadline_millis = page.time_millis + int(seconds * 1000)
-                self._request.transaction.id = secrets.randbits(64) | 1
+                self._clock_offset_millis = page.time_millis - time.monotonic() * 1000
                 self._request.snapshot = page.snapshot
                 self._feature_level = page.feature_level
             return page
+
+    def _identify(self) -> None:
+        """Chooses the id, with the cluster's deadline. Doing so late lets the application take as long as it needs."""
+        if not self._request.transaction.id:
+            deadline = time.monotonic() + min(self._transport.timeout, _ATTEMPT_SECONDS_MAX)
+            self._request.transaction.deadline_millis = int(deadline * 1000 + self._clock_offset_millis)
+            self._request.transaction.id = secrets.randbits(64) | 1
 
     async def _get(self, key: str) -> bytes | None:
         self._require_open()
@@ -162,6 +170,7 @@ class Attempt:
             # A member of version 1.0 would ignore these parts, and apply the rest.
             text = "acknowledgements, locks and sagas in a commit need feature level 2: finish the upgrade"
             raise errors.AlthingError(text, "FEATURE_LEVEL")
+        self._identify()
         request.reads.extend(pb.KeyRead(key=key, revision=revision) for key, revision in self._reads.items())
         for key, value in self._writes.items():
             request.writes.add(key=to_bytes(key), value=value, delete=value is None)

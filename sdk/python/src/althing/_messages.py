@@ -1,5 +1,6 @@
 """Publishing and consuming messages."""
 
+import math
 import os
 import socket
 import uuid
@@ -20,6 +21,7 @@ _ANSWERED_TOGETHER = 10
 # The number of messages already bounds the memory of a consumer.
 _UNLIMITED_BYTES = 1 << 62
 _DELAY_OF_GROUP = -1
+_PROCESSING_SECONDS = 300
 
 
 class MessageOptions(TypedDict, total=False):
@@ -54,6 +56,8 @@ class Message:
     properties: Mapping[str, str] = field(default_factory=dict)
     attempt: int = 1
     _acknowledgement: pb.Acknowledgement = field(default_factory=pb.Acknowledgement, repr=False)
+    _retry_seconds: float = field(default=0, repr=False, compare=False)
+    """How long the step of this message is repeated after conflicts."""
 
     @property
     def text(self) -> str:
@@ -102,11 +106,12 @@ class Consumer(Worker):
     ) -> None:
         if unknown := options.keys() - ConsumerOptions.__optional_keys__:
             raise TypeError(f"unknown options {sorted(unknown)}: see althing.ConsumerOptions")
+        self._processing_seconds = options.get("processing_time") or _PROCESSING_SECONDS
         first = pb.ConsumeRequest(
             topic=topic,
             group=group,
             filter=options.get("filter"),
-            expires_after_millis=int(options.get("processing_time", 0) * 1000),
+            expires_after_millis=math.ceil(self._processing_seconds * 1000),
             more_messages=options.get("concurrency", 1),
             more_bytes=_UNLIMITED_BYTES,
         )
@@ -155,5 +160,13 @@ class Consumer(Worker):
         sent = received.message
         acknowledgement = pb.Acknowledgement(topic=self._topic, group=self._group, handles=[received.handle])
         return Message(
-            sent.body, sent.id, sent.order_key, sent.tag, dict(sent.properties), received.attempt, acknowledgement
+            sent.body,
+            sent.id,
+            sent.order_key,
+            sent.tag,
+            dict(sent.properties),
+            received.attempt,
+            acknowledgement,
+            # A run that begins in the first half of the processing time still ends within it.
+            self._processing_seconds / 2,
         )

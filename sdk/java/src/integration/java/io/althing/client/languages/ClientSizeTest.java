@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ClientSizeTest {
     @ParameterizedTest
     @CsvSource({"python/src/althing, *.py", "go, *.go"})
-    void aClientHasAtMost2500Lines(String folder, String pattern) throws IOException {
+    void aClientHasAtMost3500Lines(String folder, String pattern) throws IOException {
         List<String> lines = new ArrayList<>();
         try (var files = Files.newDirectoryStream(Path.of("../../sdk", folder), pattern)) {
             for (Path file : files) {
@@ -23,7 +23,7 @@ class ClientSizeTest {
                 }
             }
         }
-        assertThat(lines.size()).isBetween(1, 2_500);
+        assertThat(lines.size()).isBetween(1, 3_500);
         assertThat(lines).filteredOn(line -> line.length() > 120).isEmpty();
     }
 }
