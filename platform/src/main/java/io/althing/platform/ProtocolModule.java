@@ -6,6 +6,7 @@ import io.althing.platform.settings.ProtocolSettings;
 import io.althing.platform.team.TeamNames;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 
 /// The plug-in interface for a protocol that members can serve, such as ZooKeeper's or DNS. To add
 /// a protocol, list the implementing class in
@@ -31,6 +32,12 @@ public interface ProtocolModule {
     /// same settings.
     default List<ProtocolSetting<?>> settings() {
         return List.of();
+    }
+
+    /// Maps each of the [#settings] that has no effect by itself to the setting that it needs. The
+    /// server refuses to start if only the first one differs from its default.
+    default Map<ProtocolSetting<?>, ProtocolSetting<?>> prerequisites() {
+        return Map.of();
     }
 
     /// Returns one entry for each setting in [#settings] that opens a port. The main port comes

@@ -13,6 +13,7 @@ import io.althing.platform.team.TeamNames;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /// The built-in protocol module of the native API. It starts all features, and its settings are the
@@ -39,6 +40,11 @@ public final class NativeModule implements ProtocolModule {
                         Stream.concat(Stream.of(CONTROLLERS), SingleSignOn.SETTINGS.stream()),
                         Features.installed().stream().flatMap(feature -> feature.settings().stream()))
                 .toList();
+    }
+
+    @Override
+    public Map<ProtocolSetting<?>, ProtocolSetting<?>> prerequisites() {
+        return SingleSignOn.PREREQUISITES;
     }
 
     @Override

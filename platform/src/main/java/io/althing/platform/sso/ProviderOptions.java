@@ -28,7 +28,7 @@ record ProviderOptions(
         String groupsClaim,
         GroupRoles roles,
         Duration sessionLife) {
-    private static final ProtocolSetting<String> ISSUER = new ProtocolSetting<>(
+    static final ProtocolSetting<String> ISSUER = new ProtocolSetting<>(
             "oidc-issuer",
             "",
             "URL of the OpenID provider for single sign-on; empty for none",

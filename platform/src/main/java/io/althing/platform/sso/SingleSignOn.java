@@ -22,8 +22,10 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The HTTP routes with which the console and `ctl login` run the authorisation code flow with
@@ -34,6 +36,11 @@ import org.jspecify.annotations.Nullable;
 /// a sign-in, and no member ever redirects a browser.
 public final class SingleSignOn {
     public static final List<ProtocolSetting<?>> SETTINGS = ProviderOptions.SETTINGS;
+
+    /// All other settings need the issuer.
+    public static final Map<ProtocolSetting<?>, ProtocolSetting<?>> PREREQUISITES = SETTINGS.stream()
+            .filter(setting -> !setting.equals(ProviderOptions.ISSUER))
+            .collect(Collectors.toUnmodifiableMap(setting -> setting, _ -> ProviderOptions.ISSUER));
 
     private static final int BODY_BYTES_MAX = 16 << 10;
 

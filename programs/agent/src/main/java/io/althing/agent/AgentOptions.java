@@ -99,10 +99,13 @@ record AgentOptions(
         InetSocketAddress gossip = address(flags, "gossip", GOSSIP_PORT);
         String ownNetworks = "127.0.0.0/8,::1," + gossip.getAddress().getHostAddress();
         String networks = flags.value("check-networks", "");
+        if (!flags.isGiven("recursors")) {
+            flags.refuse("recursion-networks", "without --recursors");
+        }
         var options = new AgentOptions(
                 flags.value("node", ListenUrl.localHostName()),
                 servers,
-                flags.value("token", environment.getOrDefault("ALTHING_AGENT_TOKEN", "")),
+                token(flags, environment),
                 gossip,
                 flags.words("join"),
                 keyFile,
@@ -127,6 +130,16 @@ record AgentOptions(
                     + " needs --key-file: without a key, any machine could report others as failed");
         }
         return options;
+    }
+
+    private static String token(AgentFlags flags, Map<String, String> environment) {
+        String ofVariable = environment.getOrDefault("ALTHING_AGENT_TOKEN", "");
+        String token = flags.value("token", ofVariable);
+        if (!ofVariable.isEmpty() && !token.equals(ofVariable)) {
+            throw new IllegalArgumentException(
+                    "--token and ALTHING_AGENT_TOKEN have different values: remove one of them");
+        }
+        return token;
     }
 
     private static InetSocketAddress address(AgentFlags flags, String name, int port) {

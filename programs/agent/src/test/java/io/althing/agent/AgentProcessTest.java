@@ -434,4 +434,15 @@ class AgentProcessTest {
         assertThatThrownBy(() -> AgentProcess.start(List.of("--server=a:1", "--enable-script-checks=false"), Map.of()))
                 .hasMessage("--enable-script-checks takes no value");
     }
+
+    @Test
+    void flagsThatWouldBeIgnoredAreRefused() {
+        assertThatThrownBy(() -> AgentOptions.parse(List.of("--server=a:1", "--join=a:2", "--join=b:2"), Map.of()))
+                .hasMessageStartingWith("--join is given twice");
+        assertThatThrownBy(() -> AgentOptions.parse(List.of("--server=a:1", "--recursion-networks=::1"), Map.of()))
+                .hasMessage("--recursion-networks has no effect without --recursors");
+        assertThatThrownBy(() ->
+                        AgentOptions.parse(List.of("--server=a:1", "--token=a"), Map.of("ALTHING_AGENT_TOKEN", "b")))
+                .hasMessageStartingWith("--token and ALTHING_AGENT_TOKEN have different values");
+    }
 }

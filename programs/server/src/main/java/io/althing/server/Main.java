@@ -20,6 +20,7 @@ import io.althing.server.bootstrap.ForcedNewCluster;
 import io.althing.server.bootstrap.MembersFile;
 import io.althing.server.bootstrap.PluginSchemas;
 import io.althing.server.config.EtcdOnlyFlags;
+import io.althing.server.config.IdleSettings;
 import io.althing.server.config.ProtocolFlags;
 import io.althing.server.config.ServerConfig;
 import io.althing.server.config.ServerConfigParser;
@@ -130,7 +131,7 @@ public final class Main {
                 _ -> started(config));
         LogSetup.configure(config.logs(), config.name(), supervisor::term);
         System.Logger log = System.getLogger(Main.class.getName());
-        logSettings(settings, log);
+        logSettings(settings, config, log);
         if (config.recovery().acceptsDataLoss()) {
             // Exit afterwards, so that the flag cannot stay in a unit file and accept a later loss unnoticed.
             ForcedNewCluster.acceptDataLoss(config);
@@ -233,13 +234,16 @@ public final class Main {
         awaitSignal();
     }
 
-    /// Logs settings that have no effect.
-    private static void logSettings(Settings settings, System.Logger log) {
-        if (!settings.replacedByFile().isEmpty()) {
+    /// Logs the settings that have no effect, but that etcd's rules accept.
+    private static void logSettings(Settings settings, ServerConfig config, System.Logger log) {
+        if (!settings.overridden().isEmpty()) {
             log.log(
                     System.Logger.Level.WARNING,
-                    "event=config flags={0} note=\"ignored beside --config-file, as in etcd: set them in that file\"",
-                    String.join(",", settings.replacedByFile()));
+                    "event=config flags={0} note=\"ignored, because --config-file or another setting replaces them\"",
+                    String.join(",", settings.overridden()));
+        }
+        for (String warning : IdleSettings.warnings(settings, config)) {
+            log.log(System.Logger.Level.WARNING, "event=config note=\"{0}\"", warning);
         }
         if (!settings.ignoredFlags().isEmpty()) {
             log.log(

@@ -116,10 +116,10 @@ class OpsFilesTest {
     }
 
     @Test
-    void theUnitUsesKnownFlags() throws Exception {
+    void theUnitGivesOnlyDefaultsThatOtherSettingsCanOverride() throws Exception {
         String unit = Files.readString(OPS.resolve("systemd/althing.service"));
-        String start = line(unit, "ExecStart=");
-        accepts(after(start, "serve "));
+        assertThat(line(unit, "ExecStart=")).endsWith(" serve");
+        assertThat(unit).contains("\nEnvironment=ETCD_DATA_DIR=/var/lib/althing/data ");
         assertThat(unit).contains("\nRestart=on-failure\n").contains("\nRestartPreventExitStatus=2 3\n");
     }
 
@@ -240,15 +240,14 @@ class OpsFilesTest {
 
     @Test
     void theUnitPassesItsVariablesOnAndExplainsAnOldJava() throws IOException {
-        assertThat(startUnit("25", "althing.aot"))
-                .contains("-Xmx2g -Da -Db", "althing.aot", "althing.jar serve --data-dir");
+        assertThat(startUnit("25", "althing.aot")).contains("-Xmx2g -Da -Db", "althing.aot", "althing.jar serve");
         assertThat(startUnit("17", "althing.aot")).contains("is not a JRE 25");
     }
 
     @Test
     void theFirstStartOfANewVersionDoesNotWaitForItsCache() throws IOException {
         assertThat(startUnit("25", "other.aot"))
-                .contains("serve --version", "althing.jar serve --data-dir")
+                .contains("serve --version", "althing.jar serve")
                 .doesNotContain("Preparing");
     }
 

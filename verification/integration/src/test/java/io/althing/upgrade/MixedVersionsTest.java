@@ -113,18 +113,20 @@ class MixedVersionsTest {
     }
 
     @Test
-    void theOldSampleOfVariablesStaysWithoutEffectBesideAConfigurationFile() throws Exception {
+    void theOldSampleOfVariablesTakesEffectBesideAConfigurationFileOrIsRefused() throws Exception {
         Map<String, String> variables =
                 Files.readAllLines(PreviousRelease.program().resolve("systemd/althing.env")).stream()
                         .filter(line -> line.startsWith("ALTHING_"))
                         .map(line -> line.split("=", 2))
                         .collect(Collectors.toMap(parts -> parts[0], parts -> parts[1]));
         Path file = Files.writeString(folder.resolve("althing.yaml"), "name: second\n");
+        List<String> flags = List.of("--config-file=" + file);
 
-        ServerConfig config = ServerConfigParser.parse(Settings.read(List.of("--config-file=" + file), variables));
+        assertThatThrownBy(() -> ServerConfigParser.parse(Settings.read(flags, variables)))
+                .hasMessageStartingWith("ALTHING_NAME and name in " + file + " have different values");
 
-        assertThat(variables).containsKeys("ALTHING_NAME", "ALTHING_AUTO_COMPACTION_RETENTION");
-        assertThat(config.name()).isEqualTo("second");
-        assertThat(config.storage().compaction()).isEqualTo(new CompactionPolicy.Off());
+        Files.writeString(file, "name: m1\n");
+        ServerConfig config = ServerConfigParser.parse(Settings.read(flags, variables));
+        assertThat(config.storage().compaction()).isInstanceOf(CompactionPolicy.Periodic.class);
     }
 }

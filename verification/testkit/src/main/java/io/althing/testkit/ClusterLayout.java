@@ -113,6 +113,19 @@ final class ClusterLayout {
             flags.addAll(List.of("--advertise-client-urls", tlsPorts.isEmpty() ? url(member) : tlsUrl(member)));
         }
         flags.addAll(protocols.flags(member, ownFlags(member)));
-        return flags;
+        return withoutOverridden(flags);
+    }
+
+    /// Keeps only the last value of each `--NAME=VALUE`, because the server refuses two values.
+    private static List<String> withoutOverridden(List<String> flags) {
+        List<String> kept = new ArrayList<>();
+        for (String flag : flags) {
+            if (flag.startsWith("--")) {
+                String start = flag.split("=", 2)[0] + "=";
+                kept.removeIf(earlier -> earlier.startsWith(start));
+            }
+            kept.add(flag);
+        }
+        return kept;
     }
 }

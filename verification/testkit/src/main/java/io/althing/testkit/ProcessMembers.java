@@ -49,6 +49,9 @@ final class ProcessMembers implements ClusterMembers {
     public void start(int member, List<String> flags) {
         try {
             ChildProgram program = command.of(member).arguments("serve").arguments(flags);
+            if (flags.stream().anyMatch(flag -> flag.startsWith("--warm-up"))) {
+                program.environment("ALTHING_WARM_UP", "");
+            }
             processes.put(member, program.logTo(layout.log(member)).start().process());
         } catch (IOException e) {
             throw new UncheckedIOException("member " + member + " cannot start", e);

@@ -69,12 +69,14 @@ public record DriftOptions(
         if (!seconds.matches("[1-9]\\d{0,6}") || Integer.parseInt(seconds) > INTERVAL_SECONDS_MAX) {
             throw new IllegalArgumentException("--interval-seconds needs a number from 1 to " + INTERVAL_SECONDS_MAX);
         }
+        List<URI> servers = flags.servers("http://10.0.0.1:2379");
+        flags.requireTlsFor(servers, "cacert", "cert");
         var options = new DriftOptions(
                 flags.value("name", String.valueOf(folder.getFileName())),
                 StackOptions.in(folder)
                         .withPluginDirs(paths(flags, "plugin-dir"))
                         .withVariables(Map.of(), paths(flags, "var-file")),
-                flags.servers("http://10.0.0.1:2379"),
+                servers,
                 policy(flags.value("on-drift", "report")),
                 Duration.ofSeconds(Integer.parseInt(seconds)),
                 environment.getOrDefault("ALTHING_AGENT_TOKEN", ""),

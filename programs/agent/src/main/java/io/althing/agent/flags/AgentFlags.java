@@ -27,16 +27,37 @@ public final class AgentFlags {
             if (flag.length == 2 && switches.contains(name)) {
                 throw new IllegalArgumentException(flag[0] + " takes no value");
             } else if (flag.length == 2) {
-                flags.put(name, flag[1]);
+                put(name, flag[1]);
             } else if (switches.contains(name)) {
-                flags.put(name, "");
+                put(name, "");
             } else if (i + 1 < arguments.size()) {
                 i++;
-                flags.put(name, arguments.get(i));
+                put(name, arguments.get(i));
             } else {
                 throw new IllegalArgumentException(flag[0] + " needs a value");
             }
         }
+    }
+
+    private void put(String name, String value) {
+        if (flags.put(name, value) instanceof String earlier && !earlier.equals(value)) {
+            throw new IllegalArgumentException(
+                    "--" + name + " is given twice: give it once, with commas between the items of a list");
+        }
+    }
+
+    /// Rejects the flag `name` if it is given. Call this method before you read the flag.
+    ///
+    /// @param cause completes the sentence "It has no effect …"
+    public void refuse(String name, String cause) {
+        if (isGiven(name)) {
+            throw new IllegalArgumentException("--" + name + " has no effect " + cause);
+        }
+    }
+
+    /// Returns whether a flag is given and has not been read yet.
+    public boolean isGiven(String name) {
+        return flags.containsKey(name);
     }
 
     public String value(String name, String otherwise) {
@@ -101,6 +122,15 @@ public final class AgentFlags {
             throw new IllegalArgumentException("--server " + url + " is not a URL such as " + example);
         }
         return server;
+    }
+
+    /// Rejects the flags for TLS if one of the servers would be reached without it.
+    public void requireTlsFor(List<URI> servers, String... names) {
+        for (URI server : servers) {
+            if (!server.getScheme().equals("https")) {
+                List.of(names).forEach(name -> refuse(name, "on " + server + ": give https URLs in --server"));
+            }
+        }
     }
 
     public void end() {

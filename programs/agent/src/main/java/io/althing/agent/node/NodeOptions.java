@@ -102,10 +102,17 @@ public record NodeOptions(
         String[] ports = flags.value("pod-ports", "23000-25999").split("-", 2);
         int firstPort = number("--pod-ports", ports[0], 1, PORT_MAX);
         OciSettings containers = containers(flags);
+        List<URI> servers = flags.servers("https://10.0.0.1:6443");
+        flags.requireTlsFor(servers, "cacert");
+        String token = environment.getOrDefault("ALTHING_AGENT_TOKEN", "");
+        if (!token.isEmpty() && flags.isGiven("token-file")) {
+            throw new IllegalArgumentException(
+                    "ALTHING_AGENT_TOKEN has no effect with --token-file: remove one of them");
+        }
         var options = new NodeOptions(
                 flags.value("name", ListenUrl.localHostName().toLowerCase(Locale.ROOT)),
-                flags.servers("https://10.0.0.1:6443"),
-                environment.getOrDefault("ALTHING_AGENT_TOKEN", ""),
+                servers,
+                token,
                 flags.file("token-file"),
                 flags.file("cacert"),
                 flags.isSet(COMMANDS) || containers != null,

@@ -28,6 +28,13 @@ class NodeOptionsTest {
     }
 
     @Test
+    void aTokenFileDoesNotHideTheTokenOfTheVariable() {
+        var flags = List.of("--node", "--server=a:6443", "--token-file=token");
+        assertThatThrownBy(() -> NodeOptions.parse(flags, Map.of("ALTHING_AGENT_TOKEN", "a")))
+                .hasMessageStartingWith("ALTHING_AGENT_TOKEN has no effect with --token-file");
+    }
+
+    @Test
     void anErrorNamesItsFlag() {
         for (String wrong : List.of(
                 "--pod-ports 9-1",
@@ -35,6 +42,8 @@ class NodeOptionsTest {
                 "--labels a",
                 "--capacity cpu=x",
                 "--address 0.0.0.0",
+                "--labels a=1 --labels b=2",
+                "--cacert ca.crt",
                 "--gossip a")) {
             assertThatThrownBy(() -> parse(wrong)).hasMessageContaining(wrong.substring(0, wrong.indexOf(' ')));
         }

@@ -121,6 +121,14 @@ public final class ServerConfigParser {
                 StandbyOptions.of(settings, isTrue(Setting.ALLOW_PLAINTEXT), configErrors),
                 EnabledProtocol.of(settings, settings.list(Setting.PROTOCOLS), portOffset, tls, configErrors),
                 isTrue(Setting.ALLOW_PLAINTEXT));
+        return checked(config);
+    }
+
+    /// Checks what can be judged only when each setting is valid, and throws all errors.
+    private ServerConfig checked(ServerConfig config) throws UsageException {
+        configErrors.throwIfAny();
+        IdleSettings.refuse(settings, config, configErrors);
+        settings.checkFormerDirectory(config.storage().directory());
         configErrors.throwIfAny();
         return config;
     }

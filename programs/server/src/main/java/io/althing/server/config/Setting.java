@@ -4,6 +4,7 @@ import io.althing.api.mapping.Spelling;
 import io.althing.store.cluster.FeatureLevel;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -127,8 +128,19 @@ public enum Setting {
     DISTRIBUTED_TRACING_INSTANCE_ID("", "instance name in the spans (default: the member's name)"),
     DISTRIBUTED_TRACING_SAMPLING_RATE(
             "0", "requests per million that are traced when the client sends no trace context"),
-    CONFIG_FILE("", "YAML file with these settings; flags and ETCD_ variables are ignored then"),
+    CONFIG_FILE("", "YAML file with these settings; flags and variables may add to it, but not contradict it"),
     ALLOW_PLAINTEXT("false", "allow http for backups, and for passwords to other clusters; trusted networks only");
+
+    /// Matches the flags that etcd also has. They keep some of etcd's rules: see [SettingSources].
+    private static final Pattern OF_ETCD = Pattern.compile(String.join(
+            "|",
+            "name|(data|wal)-dir|config-file|force-new-cluster|strict-reconfig-check|feature-gates",
+            "heartbeat-interval|election-timeout|snapshot-(count|catchup-entries)|quota-backend-bytes",
+            "max-(request-bytes|concurrent-streams)|metrics|cors|host-whitelist|bcrypt-cost|corrupt-check-time",
+            "(cert|key|trusted-ca)-file|auto-tls|self-signed-cert-validity|cipher-suites",
+            "enable-(grpc-gateway|distributed-tracing)",
+            "(listen|advertise|initial|discovery|auto-compaction|grpc-keepalive|compact-hash-check)-.*",
+            "(warning|client|peer|tls|auth|log|distributed-tracing)-.*"));
 
     public final String flag;
     public final String defaultValue;
@@ -149,6 +161,14 @@ public enum Setting {
                 .filter(setting -> setting.flag.equals(flag))
                 .findFirst()
                 .orElse(null);
+    }
+
+    /// Returns whether etcd has a flag with this name.
+    public static boolean isOfEtcd(String flag) {
+        if (ProtocolFlags.of(flag) instanceof ProtocolFlags.Flag ofProtocol) {
+            return ofProtocol.module().name().equals("etcd");
+        }
+        return EtcdOnlyFlags.of(flag) != null || OF_ETCD.matcher(flag).matches();
     }
 
     /// Converts the name of an environment variable, given without its prefix, to the name of a

@@ -4,6 +4,7 @@ import io.althing.store.engine.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -106,13 +107,19 @@ public final class SettingsFile {
     private static void security(String file, String section, @Nullable Object nested, Map<String, String> values)
             throws UsageException {
         boolean isPeer = section.startsWith("peer");
+        List<String> switchedOff = new ArrayList<>();
         for (Map.Entry<?, ?> entry : section(file, section, nested).entrySet()) {
-            // Ignore default values, which etcd's sample configuration files list explicitly.
-            if (Boolean.FALSE.equals(entry.getValue()) || "".equals(entry.getValue())) {
-                continue;
+            String flag = flag(isPeer, String.valueOf(entry.getKey()));
+            // etcd's sample files list empty and false values, also under two names for one flag.
+            if (Boolean.FALSE.equals(entry.getValue())) {
+                switchedOff.add(flag);
+            } else if (!"".equals(entry.getValue())) {
+                put(file, flag, entry.getValue(), values);
             }
-            put(file, flag(isPeer, String.valueOf(entry.getKey())), entry.getValue(), values);
         }
+        switchedOff.stream()
+                .filter(flag -> Setting.of(flag) instanceof Setting setting && setting.isSwitch())
+                .forEach(flag -> values.putIfAbsent(flag, "false"));
     }
 
     /// Returns the name of the flag for a key in `client-transport-security` or

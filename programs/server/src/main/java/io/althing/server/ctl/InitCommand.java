@@ -116,8 +116,6 @@ final class InitCommand {
             PrivateFiles.write(member.resolve("althing.env"), """
                     # The systemd unit reads this file. Add settings here, or change those in althing.yaml.
                     ALTHING_CONFIG_FILE=%s
-                    # Apply the variables also beside a configuration file, and refuse mistyped or contradicting ones.
-                    ALTHING_STRICT_VARIABLES=true
                     # The member's heap. The page on sizing says how much your data needs.
                     JVM_OPTIONS=-Xmx1g
                     # Members call applications only in these networks: for transactions, health checks and Kubernetes.

@@ -110,7 +110,14 @@ public final class SnapshotRestoreCommand {
                     + " directory: remove that setting");
         }
         flags.keySet().removeIf(flag -> !SERVE_FLAGS.contains(flag) && !flag.matches("data-dir|secret-keys"));
-        flags.putAll(flagValues.flags());
+        flagValues.flags().forEach((flag, value) -> {
+            String ofFile = flags.put(flag, value);
+            // The backup may need another master key than the member, but the member must start on the result.
+            if (ofFile != null && !ofFile.equals(value) && !flag.equals("secret-keys")) {
+                throw CommandFailure.misused("--" + flag + " and " + flag + " in " + file
+                        + " have different values: change the file, or omit --config-file");
+            }
+        });
         return new FlagValues(flagValues.plain(), flags);
     }
 

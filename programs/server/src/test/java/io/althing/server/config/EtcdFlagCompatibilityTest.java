@@ -88,6 +88,7 @@ class EtcdFlagCompatibilityTest {
         ServerConfig plain = of(Map.of());
         int equals = flag.indexOf('=');
         String name = flag.substring(0, equals);
+        assertThat(Setting.isOfEtcd(name.replace("experimental-", ""))).isTrue();
         String value = flag.substring(equals + 1);
         assertThat(of(Map.of(), "--" + flag).name()).isEqualTo(plain.name());
         boolean isSwitch = value.equals("true") || value.equals("false");
@@ -137,17 +138,16 @@ class EtcdFlagCompatibilityTest {
         Settings settings = Settings.read(
                 List.of(),
                 Map.of(
-                        "ETCD_VERSION", "v3.5.9",
+                        "ETCD_VER", "v3.5.9",
                         "ETCD_NAME", "",
                         "ETCD_PORT_2379_TCP_ADDR", "10.0.0.1",
                         "ETCD_SERVICE_PORT_CLIENT", "2379",
                         "ALTHING_SERVICE_HOST", "10.0.0.2",
                         "ALTHING_PROD_SERVICE_HOST", "10.0.0.2",
                         "ALTHING_PROD_PORT_2379_TCP", "tcp://10.0.0.2:2379",
-                        "ALTHING_ENDPOINTS", "10.0.0.2:2379",
-                        "ALTHING_COLOUR", "x"));
+                        "ALTHING_ENDPOINTS", "10.0.0.2:2379"));
         assertThat(settings.value(Setting.NAME)).isEqualTo("default");
-        assertThat(settings.unknownVariables()).containsExactly("ALTHING_COLOUR", "ETCD_VERSION");
+        assertThat(settings.unknownVariables()).containsExactly("ETCD_VER");
     }
 
     @Test

@@ -71,7 +71,8 @@ class ProtocolFlagsTest {
         assertThat(lengthMax(of(Map.of(), "--protocols=lines"))).isEqualTo(80);
         Map<String, String> environment = Map.of("ALTHING_PROTOCOLS", "lines", "ALTHING_LINES_LENGTH_MAX", "20");
         assertThat(lengthMax(of(environment))).isEqualTo(20);
-        assertThat(lengthMax(of(environment, "--lines-length-max", "30"))).isEqualTo(30);
+        assertThat(lengthMax(of(Map.of(), "--protocols=lines", "--lines-length-max", "30")))
+                .isEqualTo(30);
         Path file = Files.writeString(directory.resolve("althing.yaml"), """
             protocols: [lines]
             lines:

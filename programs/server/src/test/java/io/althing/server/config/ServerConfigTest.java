@@ -99,13 +99,13 @@ class ServerConfigTest {
     }
 
     @Test
-    void flagsTakePrecedenceOverVariablesAndAlthingsOverEtcds() throws UsageException {
+    void flagsAndAlthingsVariablesTakePrecedenceOverEtcdsVariables() throws UsageException {
         Map<String, String> etcd = Map.of("ETCD_NAME", "e", "ETCD_SNAPSHOT_COUNT", "7");
         assertThat(of(etcd).name()).isEqualTo("e");
         Map<String, String> both = Map.of("ETCD_NAME", "e", "ALTHING_NAME", "a", "ETCD_SNAPSHOT_COUNT", "7");
         assertThat(of(both).name()).isEqualTo("a");
-        assertThat(of(both, "--name", "f").name()).isEqualTo("f");
-        assertThat(of(both, "-name=f").snapshots().flushEntries()).isEqualTo(7);
+        assertThat(of(etcd, "--name", "f").name()).isEqualTo("f");
+        assertThat(of(both, "-name=a").snapshots().flushEntries()).isEqualTo(7);
     }
 
     @Test
@@ -116,12 +116,14 @@ class ServerConfigTest {
     }
 
     @Test
-    void aFileReplacesFlagsAndEnvironment(@TempDir Path directory) throws Exception {
-        Path file = Files.writeString(directory.resolve("member.yaml"), "name: f\nelection-timeout: 2000\n");
-        ServerConfig config = of(Map.of("ETCD_SNAPSHOT_COUNT", "7"), "--name=g", "--config-file=" + file);
+    void aFileReplacesEtcdsVariables(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(directory.resolve("member.yaml"), "name: f\n");
+        var variables = Map.of("ETCD_CONFIG_FILE", file.toString(), "ETCD_SNAPSHOT_COUNT", "7", "ETCD_NAME", "g");
+        ServerConfig config = of(variables);
         assertThat(config.name()).isEqualTo("f");
-        assertThat(config.consensus().electionTimeout()).isEqualTo(Duration.ofSeconds(2));
         assertThat(config.snapshots().flushEntries()).isEqualTo(10_000);
+        assertThat(Settings.read(List.of(), variables).overridden())
+                .containsExactly("ETCD_NAME", "ETCD_SNAPSHOT_COUNT");
     }
 
     @Test
@@ -199,33 +201,45 @@ class ServerConfigTest {
     }
 
     @Test
-    void variablesThatTheFirstReleaseIgnoredAreOnlyReported(@TempDir Path directory) throws Exception {
-        Path file = Files.writeString(directory.resolve("member.yaml"), "name: f\n");
-        var variables = Map.of("ALTHING_NAME", "m1", "ALTHING_SNAPSHOT_COUNT", "7", "ALTHING_NMAE", "x");
+    void theVariableThatMadeTheRulesStrictCannotRelaxThem() throws UsageException {
+        of(Map.of(STRICT, "true"));
+        assertThatThrownBy(() -> of(Map.of(STRICT, "false"))).hasMessageContaining("cannot be turned off");
+    }
 
-        Settings settings = Settings.read(List.of("--config-file=" + file), variables);
-
-        assertThat(ServerConfigParser.parse(settings).snapshots().flushEntries())
-                .isEqualTo(10_000);
-        assertThat(settings.replacedByFile()).containsExactly("name", "snapshot-count");
-        assertThat(settings.unknownVariables()).containsExactly("ALTHING_NMAE");
+    @ParameterizedTest
+    @CsvSource({"ALTHING_MAX_FEATURE_LEVEL", "ALTHING_STANDBY", "ALTHING_REDIS_PORT", "ALTHING_COLOUR"})
+    void anUnknownVariableIsRefused(String variable) {
+        assertThatThrownBy(() -> of(Map.of(variable, "1"))).hasMessageStartingWith("unknown variable " + variable);
     }
 
     @Test
-    void aStrictVariableTakesEffectBesideAFileOrIsRefused(@TempDir Path directory) throws Exception {
-        String file =
-                Files.writeString(directory.resolve("member.yaml"), "name: f\n").toString();
-        ServerConfig config = of(Map.of(
-                STRICT, "true", "ALTHING_CONFIG_FILE", file, "ALTHING_SNAPSHOT_COUNT", "7", "ALTHING_NAME", "f"));
-        assertThat(config.snapshots().flushEntries()).isEqualTo(7);
-        assertThatThrownBy(() -> of(Map.of(STRICT, "true", "ALTHING_CONFIG_FILE", file, "ALTHING_NAME", "g")))
-                .hasMessageContaining("ALTHING_NAME and name in " + file + " have different values");
-        assertThatThrownBy(() -> of(Map.of(STRICT, "true", "ALTHING_CONFIG_FILE", file, "ALTHING_BAKCUP_TO", "/a")))
-                .hasMessageContaining("did you mean ALTHING_BACKUP_TO?");
-        for (String ofClients :
-                List.of("PASSWORD", "CONTEXT", "TOKEN", "ACCESS_TOKEN", "AGENT_TOKEN", "LOCK", "HOME")) {
-            of(Map.of(STRICT, "true", "ALTHING_" + ofClients, "a"));
-        }
+    void otherSpellingsOfOneValueAreNoContradiction(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(directory.resolve("member.yaml"), "auto-repair: false\ncors: [a, b]\n");
+        of(Map.of("ALTHING_AUTO_REPAIR", "0"), "--config-file=" + file, "--cors=a, b");
+    }
+
+    @Test
+    void aFlagCannotTurnOnWhatASectionOfTheFileTurnsOff(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(directory.resolve("member.yaml"), "peer-transport-security: {auto-tls: false}");
+        assertRefused("have different values", "--config-file=" + file, "--peer-auto-tls");
+    }
+
+    @Test
+    void aSettingThatWasIgnoredDoesNotLeadAMemberAwayFromItsData(@TempDir Path directory) throws Exception {
+        Path former = Files.createDirectory(directory.resolve("m1.etcd"));
+        Path named = directory.resolve("named");
+        String file = "--config-file="
+                + Files.writeString(directory.resolve("member.yaml"), "name: " + directory.resolve("m1"));
+        var ofUnit = Map.of("ETCD_DATA_DIR", former.toString(), "ALTHING_DATA_DIR", named.toString());
+        assertThat(of(ofUnit).storage().directory()).isEqualTo(named);
+
+        Files.createFile(former.resolve("identity"));
+        assertRefused("but " + former + " has", file, "--data-dir=" + named);
+        assertThatThrownBy(() -> of(ofUnit)).hasMessageContaining("but " + former + " has");
+
+        Files.createFile(Files.createDirectory(named).resolve("identity"));
+        assertThat(of(Map.of(), file, "--data-dir=" + named).storage().directory())
+                .isEqualTo(named);
     }
 
     @Test
@@ -235,16 +249,13 @@ class ServerConfigTest {
             PORT PORT_2379_TCP PORT_2379_TCP_ADDR PORT_8600_UDP_PROTO SERVICE_HOST SERVICE_PORT SERVICE_PORT_CLIENTS
             0_PORT MEMBERS_PORT MEMBERS_SERVICE_HOST VERSION HOME USER JAVA_HOME JVM_OPTIONS PLUGINS ENDPOINTS ELECTION
             FROM_PASSWORD FROM_DATABASE_PASSWORD CONTAINER PROVIDER_LAUNCHER TASKS_USER TASKS_CACERT TASKS_CERT
-            TASKS_KEY TASKS_POOL SECRET_KEYS""";
+            TASKS_KEY TASKS_POOL SECRET_KEYS PASSWORD CONTEXT TOKEN ACCESS_TOKEN AGENT_TOKEN LOCK""";
         for (String name : names.split("\\s", -1)) {
-            of(Map.of(
-                    STRICT, "true", "ALTHING_CONFIG_FILE", file.toString(), "ALTHING_" + name, "tcp://10.0.0.1:2379"));
+            of(Map.of("ALTHING_CONFIG_FILE", file.toString(), "ALTHING_" + name, "tcp://10.0.0.1:2379"));
         }
-        assertThat(Settings.read(
-                                List.of("--config-file=" + file),
-                                Map.of(STRICT, "true", "ALTHING_SECRET_KEYS", "file:copy"))
-                        .replacedByFile())
-                .containsExactly("secret-keys");
+        assertThat(Settings.read(List.of("--config-file=" + file), Map.of("ALTHING_SECRET_KEYS", "file:copy"))
+                        .overridden())
+                .containsExactly("ALTHING_SECRET_KEYS");
     }
 
     @Test

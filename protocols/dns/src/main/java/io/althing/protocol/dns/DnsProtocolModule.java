@@ -18,6 +18,7 @@ import io.althing.protocol.dns.answer.SourceLimits;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 /// Declares the name, the settings and the ports of the DNS protocol, and starts the protocol.
 public final class DnsProtocolModule implements ProtocolModule {
@@ -55,6 +56,11 @@ public final class DnsProtocolModule implements ProtocolModule {
     @Override
     public List<ProtocolSetting<?>> settings() {
         return List.of(LISTEN_UDP, LISTEN_TCP, DOMAINS, TTL, UDP_LIMIT, RECURSORS, RECURSION_NETWORKS);
+    }
+
+    @Override
+    public Map<ProtocolSetting<?>, ProtocolSetting<?>> prerequisites() {
+        return Map.of(RECURSION_NETWORKS, RECURSORS);
     }
 
     @Override

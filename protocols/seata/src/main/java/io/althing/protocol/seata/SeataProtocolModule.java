@@ -12,6 +12,7 @@ import io.althing.protocol.seata.discovery.Coordinator;
 import io.althing.protocol.seata.discovery.Registry;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -48,6 +49,11 @@ public final class SeataProtocolModule implements ProtocolModule {
     @Override
     public List<ProtocolSetting<?>> settings() {
         return List.of(LISTEN_URLS, REGISTRIES, CLUSTER, NACOS_SERVICES, ADVERTISE_ADDRESS);
+    }
+
+    @Override
+    public Map<ProtocolSetting<?>, ProtocolSetting<?>> prerequisites() {
+        return Map.of(CLUSTER, REGISTRIES, NACOS_SERVICES, REGISTRIES, ADVERTISE_ADDRESS, REGISTRIES);
     }
 
     @Override

@@ -84,7 +84,12 @@ public final class WorkerAgent {
                 if (!flag[0].startsWith("--") || !USAGE.contains("\n  " + flag[0] + " ")) {
                     throw new IllegalArgumentException("unknown flag " + flag[0]);
                 }
-                flags.put(flag[0], flag.length == 2 ? flag[1] : each.hasNext() ? each.next() : "");
+                String value = flag.length == 2 ? flag[1] : each.hasNext() ? each.next() : "";
+                String earlier = flags.put(flag[0], value);
+                if (earlier != null && !earlier.equals(value)) {
+                    throw new IllegalArgumentException(
+                            flag[0] + " is given twice: give it once, with commas between the items of a list");
+                }
             }
         }
         String cpus =

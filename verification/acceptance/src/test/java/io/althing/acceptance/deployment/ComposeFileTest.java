@@ -3,8 +3,10 @@ package io.althing.acceptance.deployment;
 import static io.althing.acceptance.deployment.Deployment.OPS;
 import static io.althing.acceptance.deployment.Deployment.at;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.althing.acceptance.deployment.Deployment.Output;
+import io.althing.node.maintenance.CompactionPolicy;
 import io.althing.platform.settings.ListenUrl;
 import io.althing.server.config.ServerConfig;
 import io.althing.server.config.ServerConfigParser;
@@ -78,8 +80,21 @@ class ComposeFileTest {
         }
         assertThat(ofHost).doesNotHaveDuplicates().contains("22379/tcp", "18848/tcp", "19848/tcp", "28080/tcp");
         assertThat(member(services, "m2").urls().advertiseClient()).containsExactly("http://127.0.0.1:22379");
-        assertThat(Deployment.<String>at(services, "m1.environment.ALTHING_APOLLO_SERVICE_ADDRESSES"))
+        assertThat(Deployment.<String>at(services, "m1.environment.ETCD_APOLLO_SERVICE_ADDRESSES"))
                 .isEqualTo("m1=127.0.0.1:8080,m2=127.0.0.1:18080,m3=127.0.0.1:28080");
+    }
+
+    @Test
+    void aVariableOfMembersEnvTakesEffectOrIsRefused() throws Exception {
+        Files.writeString(
+                folder.resolve("members.env"), "ALTHING_BACKUP_TO=/backups\nALTHING_AUTO_COMPACTION_RETENTION=0\n");
+
+        ServerConfig member = member(services(""), "m1");
+
+        assertThat(member.backup()).isNotNull();
+        assertThat(member.storage().compaction()).isEqualTo(new CompactionPolicy.Off());
+        Object contradicting = services("BACKUP_TO=/other");
+        assertThatThrownBy(() -> member(contradicting, "m1")).hasMessageContaining("ALTHING_BACKUP_TO have different");
     }
 
     @Test

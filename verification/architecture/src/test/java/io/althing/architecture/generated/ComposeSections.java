@@ -25,7 +25,7 @@ final class ComposeSections {
     }
 
     static List<String> settings() {
-        List<String> lines = new ArrayList<>(List.of("ALTHING_PROTOCOLS: \"\\"));
+        List<String> lines = new ArrayList<>(List.of("ETCD_PROTOCOLS: \"\\"));
         DeclaredPort.protocols().forEach(each -> lines.add("  " + ifOn(each, each.name() + ",") + "\\"));
         lines.add("  \"");
         for (DeclaredPort port : DeclaredPort.all()) {
@@ -53,7 +53,7 @@ final class ComposeSections {
     }
 
     private static String setting(String flag, String value) {
-        return "ALTHING_" + capitals(flag) + ": " + value;
+        return "ETCD_" + capitals(flag) + ": " + value;
     }
 
     private static String ifOn(ProtocolModule protocol, String text) {
