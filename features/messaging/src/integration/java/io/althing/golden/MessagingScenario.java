@@ -24,6 +24,7 @@ import io.althing.feature.messaging.state.MessagingOperation.SeekTime;
 import io.althing.feature.messaging.state.MessagingOperation.StopWaiting;
 import io.althing.feature.messaging.state.MessagingOperation.Take;
 import io.althing.feature.messaging.state.MessagingOperation.TakeCheck;
+import io.althing.feature.messaging.state.MessagingReader;
 import io.althing.feature.messaging.state.MessagingRequest;
 import io.althing.feature.messaging.state.MessagingResponse;
 import io.althing.feature.messaging.state.OffsetOperation;
@@ -36,6 +37,7 @@ import io.althing.feature.messaging.state.model.Position;
 import io.althing.feature.messaging.state.model.RequestIdentity;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;
+import io.althing.store.command.Command;
 import io.althing.store.data.Bytes;
 import java.util.Collections;
 import java.util.List;
@@ -71,11 +73,43 @@ record MessagingScenario(Recording log) {
         readByOffset(dueMillis);
         commit(dueMillis);
         selectDeadLetters();
+        isolate();
         // These messages fill a block of the index of ids. Their topic then gets another queue.
         write(new SaveTopic(Topic.of("grown", TopicType.ANY), true));
         var keyless = new Message("id", "", "", List.of(), Recording.LABELS, utf8("body"), 1);
         write(new Publish("grown", Collections.nCopies(64, keyless), "", 0, 0));
         write(new SaveTopic(Topic.of("grown", TopicType.ANY, 2), false));
+    }
+
+    /// Leaves isolated messages, deliveries that have lost their consumer, and a barred group.
+    private void isolate() {
+        String topic = "crashing";
+        write(new SaveTopic(Topic.of(topic, TopicType.ANY), true));
+        write(new Publish(topic, messages("a", "b", "c", "d", "e", "f"), "", 0, 0));
+        long crashed = log.grantLease();
+        var shared =
+                Objects.requireNonNull(takeNative(topic, "careful", 3, crashed).delivery());
+        var first = shared.handle(shared.messages().getFirst());
+        write(new GiveBack(topic, "careful", List.of(first), LONG_MILLIS));
+        log.write(new Command.RevokeLease(crashed));
+        write(new RunDue());
+        long disconnected = log.grantLease();
+        takeNative(topic, "careful", 1, disconnected);
+        write(new MessagingOperation.Disconnect(topic, "careful", disconnected));
+        long holding = log.grantLease();
+        takeNative(topic, "careful", 1, holding);
+        takeNative(topic, "careful", 1, holding);
+        takeNative(topic, "barred", 1, log.grantLease());
+        write(new DeleteGroup("barred"));
+        long lost = log.grantLease();
+        takeNative(topic, "lost", 1, lost);
+        log.write(new Command.RevokeLease(lost));
+    }
+
+    private MessagingResponse.Taken takeNative(String topic, String group, int count, long lease) {
+        long joined = new MessagingReader(log.member.store().keys(MessagingModule.NUMBER)).groupRevision(group);
+        var take = new Take(topic, group, "", count, 1 << 20, LONG_MILLIS, true, lease, true);
+        return (MessagingResponse.Taken) write(take.asNative(joined));
     }
 
     private void selectDeadLetters() {

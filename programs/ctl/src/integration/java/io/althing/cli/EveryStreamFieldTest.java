@@ -154,6 +154,10 @@ class EveryStreamFieldTest {
                 .notInSdk("the SDK sends it with the acknowledgement", "messages.handle")
                 .unset("MessageFlowTest covers them", "confirmed_withdrawals", "has_one_attempt")
                 .notInSdk("they steer the credit", "confirmed_withdrawals", "has_one_attempt")
+                .unset("only a consumer that reconnects sends it; see ConsumerEndsTest", "group_revision")
+                .notInSdk("the next stream continues with it", "group_revision")
+                .unset("only a message that comes again has it; see ConsumerEndsTest", "is_isolated")
+                .notInSdk("it steers the settlements", "is_isolated")
                 .receive(sdk -> first(next ->
                         sdk.topic("mails").subscribe(options, each -> next.accept(EveryFieldTest.fields(each)))));
 

@@ -89,7 +89,7 @@ public final class GroupCommands {
         @Override
         protected void execute(Althing althing) {
             confirmation.ask("delete the consumer group " + EscapedText.cell(name.get())
-                    + ": a consumer that still runs creates it again, and gets all messages again");
+                    + " with its position in each topic, and stop its consumers");
             long revision = althing.messagingAdmin().deleteGroup(name.get()).await();
             commonOptions.print("consumer group " + EscapedText.cell(name.get()) + " is deleted", "revision", revision);
         }
@@ -138,10 +138,11 @@ public final class GroupCommands {
             return given.get().stream().distinct().toList();
         }
 
-        void requireAllFound(int count) {
+        /// @param cause what can be wrong with an offset that was not counted
+        void requireAllFound(int count, String cause) {
             if (count < offsets().size()) {
-                throw CommandFailure.failed((offsets().size() - count)
-                        + " of the offsets have no dead letter: `topic read GROUP.dead-letters` shows the offsets");
+                throw CommandFailure.failed((offsets().size() - count) + " of the offsets " + cause
+                        + ": `topic read GROUP.dead-letters` shows the offsets");
             }
         }
     }
@@ -158,8 +159,9 @@ public final class GroupCommands {
                             ? admin.replayDeadLetters(topic.get(), group.get())
                             : admin.replayDeadLetters(topic.get(), group.get(), selection.offsets()))
                     .await();
-            commonOptions.print(count + " messages are delivered again", "count", count);
-            selection.requireAllFound(count);
+            String remark = count == 0 ? "; a dead letter that is already on its way to the group is skipped" : "";
+            commonOptions.print(count + " messages are delivered again" + remark, "count", count);
+            selection.requireAllFound(count, "have no dead letter, or one that is already on its way to the group");
         }
     }
 
@@ -183,7 +185,7 @@ public final class GroupCommands {
                             .sum()
                     : admin.discardDeadLetters(group.get(), selection.offsets()).await();
             commonOptions.print(count + " dead letters are discarded", "count", count);
-            selection.requireAllFound(count);
+            selection.requireAllFound(count, "have no dead letter");
         }
     }
 }

@@ -10,6 +10,7 @@ import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// A lease for a consumer that is connected to this member. The member renews it until it is
@@ -92,6 +93,15 @@ public final class ConsumerLease implements AutoCloseable {
     public synchronized void leave() {
         isClosed = true;
         consumers.leases.remove(currentId);
+    }
+
+    /// Revokes the lease after an action with its id has succeeded. If the action fails, the lease
+    /// is left to expire. Nothing happens if there is no lease.
+    public synchronized void closeAfter(LongFunction<CompletableFuture<?>> action) {
+        leave();
+        if (current != null) {
+            var _ = current.thenCompose(id -> action.apply(id).thenRun(() -> revoke(id)));
+        }
     }
 
     /// Revokes the lease, so that the cluster delivers its messages to other consumers at once.

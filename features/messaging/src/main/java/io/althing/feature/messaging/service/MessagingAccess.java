@@ -155,12 +155,18 @@ public final class MessagingAccess implements AutoCloseable {
     /// limits allow more messages. Messages that arrive one by one then need no request each.
     ///
     /// @param take a request that waits, with a lease. This method assigns its ids
+    /// @param accepted runs when the cluster has accepted the request. It must not block
     /// @param earlier receives the deliveries before the last one, in order. It must not block
     /// @return the last delivery, or null if the request has ended without a further delivery
     public CompletableFuture<@Nullable Delivery> takeSeveral(
-            Caller caller, Take take, long waitMillis, CompletableFuture<?> abandoned, Consumer<Delivery> earlier) {
+            Caller caller,
+            Take take,
+            long waitMillis,
+            CompletableFuture<?> abandoned,
+            Runnable accepted,
+            Consumer<Delivery> earlier) {
         var numbered = take.withIds(newId(), Take.MORE_DELIVERIES_MAX);
-        return new WaitingTake(context, this, caller, numbered, waits, earlier).start(waitMillis, abandoned);
+        return new WaitingTake(context, this, caller, numbered, waits, earlier).start(waitMillis, abandoned, accepted);
     }
 
     /// Returns the id for a new request. The time in it wraps around every four years, which only
@@ -257,6 +263,12 @@ public final class MessagingAccess implements AutoCloseable {
     public List<FailureReport> reports(int handles, String error, String consumer) {
         boolean isStored = member.store().membership().featureLevel() >= FeatureLevel.SECOND;
         return isStored && handles > 0 ? List.of(FailureReport.of(handles, error, consumer)) : List.of();
+    }
+
+    /// Returns whether the cluster knows the rules of [Take#isNative], which came with feature level
+    /// 3.
+    public boolean hasNativeRules() {
+        return member.store().membership().featureLevel() >= FeatureLevel.THIRD;
     }
 
     /// Returns the current time, to convert the expiry of a delivery into a date or a duration.

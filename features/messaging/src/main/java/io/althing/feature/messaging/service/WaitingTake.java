@@ -67,7 +67,15 @@ final class WaitingTake {
     ///
     /// @param waitMillis the longest time to wait; 0 to return at once
     CompletableFuture<@Nullable Delivery> start(long waitMillis, CompletableFuture<?> abandoned) {
+        return start(waitMillis, abandoned, () -> {});
+    }
+
+    /// @param accepted runs when the cluster has accepted the request, before any delivery
+    CompletableFuture<@Nullable Delivery> start(long waitMillis, CompletableFuture<?> abandoned, Runnable accepted) {
         Background.logFailure(access.send(caller, Taken.class, take).whenComplete((taken, failure) -> {
+            if (failure == null) {
+                accepted.run();
+            }
             if (failure != null) {
                 var error = RequestErrors.of(failure);
                 call.onError(error);

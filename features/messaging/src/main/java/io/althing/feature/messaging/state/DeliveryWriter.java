@@ -1,7 +1,9 @@
 package io.althing.feature.messaging.state;
 
+import static io.althing.feature.messaging.state.entry.MessagingTables.BLOCKED;
 import static io.althing.feature.messaging.state.entry.MessagingTables.DELIVERIES;
 import static io.althing.feature.messaging.state.entry.MessagingTables.FAILURES;
+import static io.althing.feature.messaging.state.entry.MessagingTables.RETRIES;
 import static io.althing.feature.messaging.state.entry.MessagingTables.TIMERS;
 import static io.althing.feature.messaging.state.entry.MessagingTables.WAITERS;
 
@@ -9,6 +11,7 @@ import io.althing.feature.messaging.state.MessagingOperation.StopWaiting;
 import io.althing.feature.messaging.state.entry.Delays;
 import io.althing.feature.messaging.state.entry.DueTask;
 import io.althing.feature.messaging.state.entry.FailedMessage;
+import io.althing.feature.messaging.state.entry.Isolation;
 import io.althing.feature.messaging.state.entry.MessagingTables.ConsumerKey;
 import io.althing.feature.messaging.state.entry.MessagingTables.TaskTimer;
 import io.althing.feature.messaging.state.entry.StoredDelivery;
@@ -17,7 +20,10 @@ import io.althing.feature.messaging.state.model.FailureReport;
 import io.althing.feature.messaging.state.model.Handle;
 import io.althing.feature.messaging.state.model.MessagingRefusal;
 import io.althing.feature.messaging.state.model.Position;
+import io.althing.platform.state.Refusal;
 import io.althing.platform.state.Row;
+import io.althing.store.cluster.FeatureLevel;
+import io.althing.store.data.Limit;
 import io.althing.store.module.Workspace;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -25,12 +31,15 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.TreeMap;
-import java.util.function.ObjIntConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Settles the deliveries of one group in one topic. Each message is acknowledged, scheduled for
 /// redelivery, or turned into a dead letter.
 final class DeliveryWriter {
+    @Limit(of = "retries and blocked messages of a group that is moved back to an offset", per = Limit.Per.REQUEST)
+    private static final int REWOUND_MAX = 50_000;
+
     private final Workspace keys;
     private final Dispatcher dispatcher;
     private final FailureWriter failures;
@@ -47,12 +56,14 @@ final class DeliveryWriter {
     /// delivery.
     List<Boolean> acknowledge(List<Handle> handles) {
         boolean hasFailures = failures.hasFailures(dispatcher.topic.name());
-        return remove(handles, (entry, _) -> acknowledge(entry, hasFailures));
+        return remove(handles, (entry, _, _) -> acknowledge(entry, hasFailures));
     }
 
     /// Acknowledges messages, and refuses the request unless the consumer still has all of them.
     List<Boolean> acknowledgeAll(List<Handle> handles) {
-        List<Boolean> known = acknowledge(handles);
+        var repeated = handles.stream().filter(this::isRepeatedReplay).toList();
+        List<Boolean> known = new ArrayList<>(acknowledge(handles));
+        repeated.forEach(handle -> known.set(handles.indexOf(handle), false));
         if (known.contains(false)) {
             Position lost = handles.get(known.indexOf(false)).position();
             throw MessagingRefusal.HANDLE_EXPIRED.because("this consumer no longer holds the message "
@@ -61,6 +72,17 @@ final class DeliveryWriter {
                     + " If this happens often, raise the processing time");
         }
         return known;
+    }
+
+    /// Returns whether a handle is for a second copy of a dead letter that is gone. Such copies
+    /// remain from replays that were repeated below feature level 3.
+    private boolean isRepeatedReplay(Handle handle) {
+        Position position = handle.position();
+        return position.queue() == Position.DEAD_LETTERS
+                && dispatcher.replays.isTracked()
+                && !dispatcher.replays.isUnderWay(position.offset())
+                && !reader.hasMessage(FailedMessage.Key.ofDeadLetter(dispatcher.group.name(), position.offset())
+                        .message());
     }
 
     private void acknowledge(Entry entry, boolean hasFailures) {
@@ -77,33 +99,55 @@ final class DeliveryWriter {
     ///
     /// @param delayMillis the delay until the retry; negative to use the group's delay
     List<Boolean> reject(List<Handle> handles, long delayMillis, List<FailureReport> reports) {
-        return remove(handles, (entry, index) -> {
+        return remove(handles, (entry, _, index) -> {
             long delay = delayMillis < 0 ? dispatcher.group.delayMillis(entry.attempt()) : delayMillis;
             var report = FailureReport.at(reports, index);
             fail(entry, report, delay == 0 ? 0 : Delays.end(keys, delay, Delays.RETRY_MAX));
         });
     }
 
-    List<Boolean> giveBack(List<Handle> handles) {
-        return remove(handles, (entry, _) -> giveBack(entry));
+    /// Schedules messages for redelivery, without counting an attempt.
+    ///
+    /// @param delayMillis the delay until the redelivery; 0 or less for none. A delay ends the
+    ///     isolation of a message, because consumers ask for it after the handler has returned
+    List<Boolean> giveBack(List<Handle> handles, long delayMillis) {
+        return remove(handles, (entry, delivery, _) -> {
+            if (delayMillis > 0) {
+                dispatcher.retry(entry.uncounted(), Delays.end(keys, delayMillis, Delays.RETRY_MAX));
+            } else {
+                giveBack(entry, delivery.earlierIsolation());
+            }
+        });
     }
 
-    private void giveBack(Entry entry) {
-        dispatcher.retry(new Entry(entry.position(), entry.attempt() - 1, entry.orderKey()), 0);
+    private void giveBack(Entry entry, @Nullable Isolation isolation) {
+        dispatcher.retryNow(entry.uncounted(), isolation);
+    }
+
+    private void giveBack(ConsumerKey key) {
+        var delivery = Objects.requireNonNull(DELIVERIES.get(keys, key));
+        delete(key, delivery);
+        delivery.entries().forEach(entry -> giveBack(entry, delivery.earlierIsolation()));
     }
 
     List<Boolean> giveUp(List<Handle> handles, List<FailureReport> reports) {
-        return remove(handles, (entry, index) -> giveUp(entry, FailureReport.at(reports, index)));
+        return remove(handles, (entry, _, index) -> giveUp(entry, FailureReport.at(reports, index)));
     }
 
-    private List<Boolean> remove(List<Handle> handles, ObjIntConsumer<Entry> each) {
+    private interface Settlement {
+        /// @param index the index of the message's handle in the request
+        void apply(Entry entry, StoredDelivery delivery, int index);
+    }
+
+    private List<Boolean> remove(List<Handle> handles, Settlement each) {
         var changed = new TreeMap<Long, OpenDelivery>();
         var known = new ArrayList<Boolean>();
         for (Handle handle : handles) {
-            var entry = changed.computeIfAbsent(handle.delivery(), this::open).remove(handle);
+            var delivery = changed.computeIfAbsent(handle.delivery(), this::open);
+            var entry = delivery.remove(handle);
             known.add(entry != null);
             if (entry != null) {
-                each.accept(entry, known.size() - 1);
+                each.apply(entry, Objects.requireNonNull(delivery.stored()).value(), known.size() - 1);
             }
         }
         changed.values().forEach(this::save);
@@ -140,8 +184,7 @@ final class DeliveryWriter {
             delete(stored.key(), stored.value());
         } else {
             var rest = List.copyOf(delivery.rest().values());
-            DELIVERIES.put(
-                    keys, stored.key(), new StoredDelivery(stored.value().expiresMillis(), rest), stored.lease());
+            DELIVERIES.put(keys, stored.key(), stored.value().withEntries(rest), stored.lease());
         }
     }
 
@@ -150,8 +193,7 @@ final class DeliveryWriter {
         TIMERS.delete(keys, new TaskTimer(delivery.expiresMillis(), new DueTask.EndDelivery(key)));
     }
 
-    /// @param report null if the consumer has not responded
-    private void fail(Entry entry, @Nullable FailureReport report, long dueMillis) {
+    private void fail(Entry entry, FailureReport report, long dueMillis) {
         if (entry.attempt() >= dispatcher.group.maxAttempts()) {
             giveUp(entry, report);
         } else {
@@ -192,12 +234,13 @@ final class DeliveryWriter {
         }
         save(delivery);
         long expiresMillis = Delays.end(keys, expiresAfterMillis, Delays.ANSWER_MAX);
-        dispatcher.save(id, new StoredDelivery(expiresMillis, List.of(entry)), stored.lease());
+        var isolation = stored.value().isolation();
+        dispatcher.save(id, new StoredDelivery(expiresMillis, List.of(entry), isolation, null), stored.lease());
         return new Handle(id, handle.position(), expiresMillis);
     }
 
-    /// Ends a delivery that has expired, or whose consumer has lost its lease. This counts as a
-    /// failed attempt for its messages.
+    /// Ends a delivery that has expired, or whose consumer has lost its lease. The delivery decides
+    /// whether this counts as a failed attempt, and whether its messages are isolated.
     ///
     /// @param account is charged for the retries and dead letters. While it is overdrawn, a message
     ///     gets a further attempt instead of being copied into a dead letter
@@ -211,9 +254,16 @@ final class DeliveryWriter {
         endRequestOf(key);
         for (Entry entry : delivery.entries()) {
             boolean isLast = entry.attempt() >= dispatcher.group.maxAttempts();
-            Runnable end =
-                    isLast && keys.isAccountOverdrawn(account) ? () -> giveBack(entry) : () -> fail(entry, null, 0);
-            keys.runOnAccount(account, end);
+            boolean isFree = !delivery.costsAttempt() || isLast && keys.isAccountOverdrawn(account);
+            keys.runOnAccount(account, () -> {
+                if (isFree) {
+                    giveBack(entry, delivery.nextIsolation());
+                } else if (isLast) {
+                    giveUp(entry, null);
+                } else {
+                    dispatcher.retryNow(entry, delivery.nextIsolation());
+                }
+            });
         }
         return delivery.entries().size() + dispatcher.serve();
     }
@@ -239,14 +289,53 @@ final class DeliveryWriter {
     void stopWaiting(StopWaiting stop) {
         WAITERS.delete(keys, dispatcher.consumer(stop.id()));
         var unreceived = reader.deliveryIds(stop);
-        for (long id : unreceived) {
-            var key = dispatcher.consumer(id);
-            var delivery = Objects.requireNonNull(DELIVERIES.get(keys, key));
-            delete(key, delivery);
-            delivery.entries().forEach(this::giveBack);
-        }
+        unreceived.forEach(id -> giveBack(dispatcher.consumer(id)));
         if (!unreceived.isEmpty()) {
             dispatcher.serve();
+        }
+    }
+
+    /// Cancels the waiting requests of the consumer with this lease, and gives back its messages.
+    void disconnect(long lease) {
+        Predicate<ConsumerKey> isOwn = key -> key.equals(dispatcher.consumer(key.id()));
+        WAITERS.attachedTo(keys, lease).stream().filter(isOwn).forEach(key -> WAITERS.delete(keys, key));
+        DELIVERIES.attachedTo(keys, lease).stream().filter(isOwn).forEach(this::giveBack);
+        dispatcher.serve();
+    }
+
+    /// Forgets the unsettled messages of a queue from a position on, before the group is moved back
+    /// to that position. The group would otherwise have them twice.
+    void forgetFrom(Position start) {
+        if (keys.featureLevel() < FeatureLevel.THIRD || dispatcher.isAhead(start)) {
+            return;
+        }
+        var retries = RETRIES.where(dispatcher.generation);
+        var blocked = BLOCKED.where(dispatcher.generation);
+        if (retries.count(keys) + blocked.count(keys) > REWOUND_MAX) {
+            throw Refusal.Kind.FAILED_PRECONDITION.because("the group " + dispatcher.group.name() + " has more than "
+                    + REWOUND_MAX + " messages that wait for a retry: move it to a time instead of an offset");
+        }
+        Predicate<Position> isReadAgain = each -> each.queue() == start.queue() && each.offset() >= start.offset();
+        // The blocked messages go first, so that finishing the others does not release them.
+        blocked.keys(keys, REWOUND_MAX).stream()
+                .filter(key -> isReadAgain.test(key.position()))
+                .forEach(key -> BLOCKED.delete(keys, key));
+        for (var row : retries.rows(keys, REWOUND_MAX)) {
+            if (isReadAgain.test(row.key().position())) {
+                RETRIES.delete(keys, row.key());
+                dispatcher.finish(new Entry(row.key().position(), 0, row.value().orderKey()));
+            }
+        }
+        var deliveries = DELIVERIES.where(dispatcher.topic.name(), dispatcher.group.name());
+        for (var key : deliveries.keys(keys, Integer.MAX_VALUE)) {
+            var delivery = open(key.id());
+            var forgotten =
+                    delivery.rest().keySet().stream().filter(isReadAgain).toList();
+            if (!forgotten.isEmpty()) {
+                forgotten.forEach(each ->
+                        dispatcher.finish(Objects.requireNonNull(delivery.rest().remove(each))));
+                save(delivery);
+            }
         }
     }
 }

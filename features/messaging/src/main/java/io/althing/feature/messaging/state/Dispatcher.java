@@ -10,6 +10,8 @@ import static io.althing.feature.messaging.state.entry.MessagingTables.WAITERS;
 import io.althing.feature.messaging.state.entry.Delays;
 import io.althing.feature.messaging.state.entry.Demand;
 import io.althing.feature.messaging.state.entry.DueTask;
+import io.althing.feature.messaging.state.entry.HeldDeliveries;
+import io.althing.feature.messaging.state.entry.Isolation;
 import io.althing.feature.messaging.state.entry.MessagingTables.BlockedKey;
 import io.althing.feature.messaging.state.entry.MessagingTables.ConsumerKey;
 import io.althing.feature.messaging.state.entry.MessagingTables.Generation;
@@ -17,6 +19,7 @@ import io.althing.feature.messaging.state.entry.MessagingTables.OrderKey;
 import io.althing.feature.messaging.state.entry.MessagingTables.Retry;
 import io.althing.feature.messaging.state.entry.MessagingTables.RetryKey;
 import io.althing.feature.messaging.state.entry.MessagingTables.SubscriptionKey;
+import io.althing.feature.messaging.state.entry.Replays;
 import io.althing.feature.messaging.state.entry.StoredDelivery;
 import io.althing.feature.messaging.state.entry.StoredDelivery.Entry;
 import io.althing.feature.messaging.state.entry.StoredSubscription;
@@ -24,10 +27,13 @@ import io.althing.feature.messaging.state.entry.TakenMessages;
 import io.althing.feature.messaging.state.filter.MessageFilter;
 import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.Delivery;
+import io.althing.feature.messaging.state.model.Position;
 import io.althing.feature.messaging.state.model.StoredMessage;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;
 import io.althing.platform.state.Row;
+import io.althing.platform.state.Slice;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Limit;
 import io.althing.store.module.Workspace;
 import java.util.ArrayList;
@@ -63,7 +69,8 @@ final class Dispatcher {
     private final Workspace keys;
     private final MessagingReader reader;
     private final MessageFilter filter;
-    private final Generation generation;
+    final Generation generation;
+    final Replays replays;
 
     /// The offset of the next new message, by queue.
     private final List<Long> next;
@@ -80,6 +87,7 @@ final class Dispatcher {
         this.subscription = subscription;
         this.filter = MessageFilter.parse(subscription.filter(), keys.budget());
         this.generation = new Generation(topic.name(), group.name(), subscription.generation());
+        this.replays = new Replays(keys, generation);
         this.next = new ArrayList<>(subscription.next());
     }
 
@@ -93,7 +101,11 @@ final class Dispatcher {
     int serve() {
         var waiters = WAITERS.where(topic.name(), group.name());
         for (var first = waiters.first(keys); first != null; first = waiters.first(keys)) {
-            if (hasDoneEnough() || !serve(first)) {
+            Offer offer = hasDoneEnough() ? null : offerTo(first);
+            if (offer == Offer.NOTHING) {
+                // The settlement or the end of what this consumer holds serves the group again.
+                waiters = waiters.after(first.key());
+            } else if (offer == null || !serve(first, offer)) {
                 continueLater();
                 break;
             }
@@ -101,12 +113,41 @@ final class Dispatcher {
         return scanned;
     }
 
+    /// What a consumer may get now; see [Isolation].
+    private enum Offer {
+        /// Any messages, whether isolated or not.
+        ALL,
+        /// One isolated message if one is due, and otherwise other messages.
+        ISOLATED_FIRST,
+        NOT_ISOLATED,
+        NOTHING
+    }
+
+    private Offer offerTo(Row<ConsumerKey, Demand> waiter) {
+        return keys.featureLevel() >= FeatureLevel.THIRD ? offerTo(waiter.value()) : Offer.ALL;
+    }
+
+    private Offer offerTo(Demand demand) {
+        if (!demand.isolates()) {
+            return Offer.ALL;
+        }
+        var held = new HeldDeliveries(keys, demand.deliveryLease());
+        if (held.isEmpty()) {
+            return Offer.ISOLATED_FIRST;
+        }
+        return held.acceptsOthers(!isolated().isEmpty(keys)) ? Offer.NOT_ISOLATED : Offer.NOTHING;
+    }
+
+    private Slice<RetryKey, Retry> isolated() {
+        return RETRIES.where(generation, RetryKey.ISOLATED);
+    }
+
     /// Creates the delivery of a waiting consumer, and charges it to that consumer's user. A user
     /// far above its limit gets nothing. Its consumer then asks again, and is refused with the
     /// reason.
     ///
     /// @return false if there is nothing to deliver
-    private boolean serve(Row<ConsumerKey, Demand> waiter) {
+    private boolean serve(Row<ConsumerKey, Demand> waiter, Offer offer) {
         long account = keys.accountOf(WAITERS.bytesOf(waiter.key()));
         // Senders choose the ids. If those of two requests overlap, one delivery must not replace the other.
         boolean isIdInUse = DELIVERIES.contains(
@@ -117,7 +158,7 @@ final class Dispatcher {
             return true;
         }
         return keys.onAccount(account, () -> {
-            var delivery = take(waiter.key().id(), waiter.value());
+            var delivery = take(waiter.key().id(), waiter.value(), offer);
             if (delivery == null) {
                 return false;
             }
@@ -167,26 +208,29 @@ final class Dispatcher {
     /// @param request the id of the consumer's request
     @Nullable
     Delivery take(long request, Demand demand) {
-        if (DELIVERIES.where(topic.name(), group.name()).count(keys) >= DELIVERIES_MAX) {
+        return take(request, demand, offerTo(demand));
+    }
+
+    private @Nullable Delivery take(long request, Demand demand, Offer offer) {
+        if (offer == Offer.NOTHING
+                || DELIVERIES.where(topic.name(), group.name()).count(keys) >= DELIVERIES_MAX) {
             return null;
         }
         var taken = new TakenMessages(demand.messagesMax(), Math.min(demand.bytesMax(), BYTES_MAX));
-        takeRetries(taken);
-        int scannedBefore = scanned;
-        int first = (int) (keys.nextRevision() % topic.queues());
-        for (int i = 0; i < topic.queues() && mayScan(taken); i++) {
-            takeNew((first + i) % topic.queues(), taken);
-        }
-        if (scanned > scannedBefore) {
-            saveOffsets();
+        Isolation required = offer == Offer.ISOLATED_FIRST ? takeIsolated(taken) : null;
+        if (required == null) {
+            takeRetries(taken, offer == Offer.ALL);
+            takeNew(taken);
         }
         if (taken.isEmpty()) {
             return null;
         }
+        var isolation = required != null ? required : isolationOf(taken, offer);
         bytesLeft -= taken.bytes();
         long expiresMillis = Delays.end(keys, demand.expiresAfterMillis(), Delays.ANSWER_MAX);
         long id = request + demand.delivered();
-        Runnable save = () -> save(id, new StoredDelivery(expiresMillis, taken.entries()), demand.deliveryLease());
+        Runnable save = () ->
+                save(id, new StoredDelivery(expiresMillis, taken.entries(), isolation, null), demand.deliveryLease());
         if (demand.deliveryLease() != 0 && WAITERS.contains(keys, consumer(request))) {
             // The current request may be a producer's. It must not fail because the consumer's lease is at its
             // limit.
@@ -195,6 +239,13 @@ final class Dispatcher {
             save.run();
         }
         return new Delivery(id, expiresMillis, taken.messages());
+    }
+
+    private static @Nullable Isolation isolationOf(TakenMessages taken, Offer offer) {
+        if (offer == Offer.ALL) {
+            return null;
+        }
+        return offer == Offer.ISOLATED_FIRST && taken.entries().size() == 1 ? Isolation.ALONE : Isolation.SHARED;
     }
 
     void save(long id, StoredDelivery delivery, long lease) {
@@ -218,8 +269,21 @@ final class Dispatcher {
         SUBSCRIPTIONS.put(keys, new SubscriptionKey(topic.name(), group.name()), subscription);
     }
 
-    private void takeRetries(TakenMessages taken) {
-        var due = RETRIES.where(generation).through(generation, keys.timeMillis());
+    /// Takes the first isolated message, and returns why it is isolated; null if there is none.
+    private @Nullable Isolation takeIsolated(TakenMessages taken) {
+        while (mayScan(taken) && isolated().first(keys) instanceof Row<RetryKey, Retry> row) {
+            Retry retry = row.value();
+            takeRetry(row.key(), retry, taken);
+            if (!taken.isEmpty()) {
+                return retry.isolation();
+            }
+        }
+        return null;
+    }
+
+    private void takeRetries(TakenMessages taken, boolean includesIsolated) {
+        var all = RETRIES.where(generation).through(generation, keys.timeMillis());
+        var due = includesIsolated ? all : all.after(generation, RetryKey.ISOLATED);
         while (mayScan(taken)) {
             var rows = due.rows(keys, Math.min(taken.countLeft(), SCANNED_MAX - scanned));
             if (rows.isEmpty()
@@ -248,11 +312,26 @@ final class Dispatcher {
         return true;
     }
 
+    private void takeNew(TakenMessages taken) {
+        int scannedBefore = scanned;
+        int first = (int) (keys.nextRevision() % topic.queues());
+        for (int i = 0; i < topic.queues() && mayScan(taken); i++) {
+            takeNew((first + i) % topic.queues(), taken);
+        }
+        if (scanned > scannedBefore) {
+            saveOffsets();
+        }
+    }
+
     private void takeNew(int queue, TakenMessages taken) {
         long end = reader.end(topic.name(), queue).nextOffset();
+        boolean hasDeadLetters = next.get(queue) < end && replays.mayHaveDeadLetters();
         boolean hasReadAll = next.get(queue) >= end
                 || reader.visit(
-                        topic.name(), queue, next.get(queue), message -> takeNew(message, taken) && mayScan(taken));
+                        topic.name(),
+                        queue,
+                        next.get(queue),
+                        message -> takeNew(message, hasDeadLetters, taken) && mayScan(taken));
         if (hasReadAll && next.get(queue) < end) {
             // The remaining messages were deleted, so skip to the end of the queue.
             next.set(queue, end);
@@ -266,7 +345,7 @@ final class Dispatcher {
 
     /// Delivers, blocks or skips one new message. Returns whether to continue with the next
     /// message.
-    private boolean takeNew(StoredMessage message, TakenMessages taken) {
+    private boolean takeNew(StoredMessage message, boolean hasDeadLetters, TakenMessages taken) {
         boolean isWanted = filter.test(message.message());
         if (isWanted && !taken.fits(message)) {
             return false;
@@ -279,6 +358,9 @@ final class Dispatcher {
         }
         scanned++;
         next.set(message.position().queue(), message.position().offset() + 1);
+        if (isWanted && hasDeadLetters && !replaceDeadLetter(message.position())) {
+            return true;
+        }
         if (isBlocked) {
             BLOCKED.add(keys, new BlockedKey(new OrderKey(generation, orderKey), message.position()));
         } else if (isWanted) {
@@ -290,6 +372,41 @@ final class Dispatcher {
         return true;
     }
 
+    /// Removes the dead letter of a message that the group reads again, because a later replay would
+    /// process the message once more.
+    ///
+    /// @return false if the dead letter is being replayed, so that the group has the message already
+    private boolean replaceDeadLetter(Position original) {
+        if (replays.deadLetterOf(original) instanceof Long offset) {
+            if (replays.isUnderWay(offset)) {
+                return false;
+            }
+            new FailureWriter(keys, group.name()).removeDeadLetter(offset, null);
+        }
+        return true;
+    }
+
+    /// Schedules a dead letter for delivery, unless the group will read its original anyway. The
+    /// caller must call [#serve] afterwards.
+    ///
+    /// @return whether the dead letter was scheduled
+    boolean replay(StoredMessage deadLetter) {
+        long offset = deadLetter.position().offset();
+        if (replays.originalOf(offset) instanceof Position original
+                && isAhead(original)
+                && filter.test(deadLetter.message())) {
+            return false;
+        }
+        replays.started(offset);
+        retry(new Entry(new Position(Position.DEAD_LETTERS, offset), 0, ""), 0);
+        return true;
+    }
+
+    /// Returns whether the group has yet to reach a position in the topic.
+    boolean isAhead(Position position) {
+        return position.queue() < next.size() && position.offset() >= next.get(position.queue());
+    }
+
     private boolean isBlocked(String orderKey) {
         return ORDER_KEYS.contains(keys, new OrderKey(generation, orderKey));
     }
@@ -297,6 +414,9 @@ final class Dispatcher {
     /// Records that the group is done with a message, and releases the next message with the same
     /// order key.
     void finish(Entry entry) {
+        if (entry.position().queue() == Position.DEAD_LETTERS) {
+            replays.ended(entry.position().offset());
+        }
         if (entry.orderKey().isEmpty()) {
             return;
         }
@@ -318,6 +438,16 @@ final class Dispatcher {
         RETRIES.put(
                 keys,
                 new RetryKey(generation, dueMillis, entry.position()),
-                new Retry(entry.attempt(), entry.orderKey()));
+                new Retry(entry.attempt(), entry.orderKey(), null));
+    }
+
+    /// Schedules a message for immediate redelivery, like [#retry].
+    ///
+    /// @param isolation why the message must be delivered alone; null if it need not be
+    void retryNow(Entry entry, @Nullable Isolation isolation) {
+        RETRIES.put(
+                keys,
+                new RetryKey(generation, isolation == null ? 0 : RetryKey.ISOLATED, entry.position()),
+                new Retry(entry.attempt(), entry.orderKey(), isolation));
     }
 }

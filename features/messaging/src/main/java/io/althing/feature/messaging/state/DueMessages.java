@@ -7,6 +7,7 @@ import static io.althing.feature.messaging.state.entry.MessagingTables.GROUPS;
 import static io.althing.feature.messaging.state.entry.MessagingTables.ORDER_KEYS;
 import static io.althing.feature.messaging.state.entry.MessagingTables.PREPARED;
 import static io.althing.feature.messaging.state.entry.MessagingTables.QUEUES;
+import static io.althing.feature.messaging.state.entry.MessagingTables.REPLAYS;
 import static io.althing.feature.messaging.state.entry.MessagingTables.RETRIES;
 import static io.althing.feature.messaging.state.entry.MessagingTables.SCHEDULED;
 import static io.althing.feature.messaging.state.entry.MessagingTables.SUBSCRIPTIONS;
@@ -91,14 +92,23 @@ final class DueMessages {
                 int deleted = purge(
                         task,
                         topic,
-                        List.of(WAITERS, DELIVERIES, RETRIES, ORDER_KEYS, BLOCKED, SUBSCRIPTIONS, BATCHES, QUEUES));
+                        List.of(
+                                WAITERS,
+                                DELIVERIES,
+                                RETRIES,
+                                ORDER_KEYS,
+                                BLOCKED,
+                                REPLAYS,
+                                SUBSCRIPTIONS,
+                                BATCHES,
+                                QUEUES));
                 if (deleted < DELETED_MAX) {
                     TOPICS.delete(keys, topic);
                 }
                 yield deleted;
             }
             case DueTask.PurgeGeneration(var generation) ->
-                purge(task, generation, List.of(RETRIES, ORDER_KEYS, BLOCKED));
+                purge(task, generation, List.of(RETRIES, ORDER_KEYS, BLOCKED, REPLAYS));
             case DueTask.ForgetProducer(var producer) -> new ProducerWindows(keys).forgetProducer(producer);
             case DueTask.ForgetReceipts forget -> new NumberedRequests(keys).forget(forget);
             case DueTask.ForgetPrepared(var transaction) -> {
@@ -122,7 +132,9 @@ final class DueMessages {
     private int purge(DueTask task, Object part, List<Table<?, ?>> tables) {
         int deleted = 0;
         for (Table<?, ?> table : tables) {
-            deleted += table.where(part).delete(keys, DELETED_MAX - deleted);
+            if (table.existsAt(keys.featureLevel())) {
+                deleted += table.where(part).delete(keys, DELETED_MAX - deleted);
+            }
             if (deleted == DELETED_MAX) {
                 task.runAt(0, keys);
                 break;

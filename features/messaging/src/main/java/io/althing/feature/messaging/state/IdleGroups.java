@@ -7,12 +7,15 @@ import static io.althing.feature.messaging.state.entry.MessagingTables.MEMBERS;
 import static io.althing.feature.messaging.state.entry.MessagingTables.SUBSCRIPTIONS;
 import static io.althing.feature.messaging.state.entry.MessagingTables.WAITERS;
 
+import io.althing.feature.messaging.state.entry.Delays;
 import io.althing.feature.messaging.state.entry.MessagingTables;
 import io.althing.feature.messaging.state.entry.MessagingTables.GroupUse;
 import io.althing.feature.messaging.state.entry.StoredSubscription;
 import io.althing.feature.messaging.state.model.ConsumerGroup;
+import io.althing.feature.messaging.state.model.MessagingRefusal;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.module.Workspace;
 import java.util.List;
 import java.util.Objects;
@@ -23,11 +26,16 @@ import java.util.stream.Stream;
 ///
 /// A group is removed only after the retention of each of its topics has passed since its last use.
 /// So the topics no longer have any message that the group has consumed, and a consumer that
-/// returns receives no message twice.
+/// returns receives no message twice. For the same reason, a group that a user deletes while it is
+/// in use is *barred* for that long: no consumer of the native API can create it again.
 final class IdleGroups {
     /// The precision of the time of last use. Updating that time only this often saves a write for
     /// most requests.
     private static final long PRECISION_MILLIS = 10_000;
+
+    /// A group counts as in use for this long after its last request, because consumers pause between
+    /// requests, and reconnect after failures.
+    private static final long IN_USE_MILLIS = 60_000;
 
     private static final int EXAMINED_MAX = 20;
 
@@ -46,31 +54,77 @@ final class IdleGroups {
         } else {
             TopicWriter.requireSpaceForGroup(keys);
             MessagingTables.GROUPS.put(keys, group.name(), group);
-            track(group.name());
+            track(group.name(), 0);
         }
     }
 
-    private void track(String group) {
+    private void track(String group, long barredUntilMillis) {
         GROUP_USES.put(
-                keys, group, new GroupUse(keys.time().startMillis(), keys.time().startMillis()));
+                keys, group, new GroupUse(keys.time().startMillis(), keys.time().startMillis(), barredUntilMillis));
     }
 
     /// Records a use of a group that its subscriptions do not show.
     void markUsed(String group) {
         if (GROUP_USES.get(keys, group) instanceof GroupUse use
                 && keys.time().startMillis() - use.usedMillis() >= PRECISION_MILLIS) {
-            GROUP_USES.put(keys, group, new GroupUse(keys.time().startMillis(), use.checkedMillis()));
+            GROUP_USES.put(
+                    keys, group, new GroupUse(keys.time().startMillis(), use.checkedMillis(), use.barredUntilMillis()));
         }
     }
 
     /// Handles the deletion of a group by a user. Its dead letters stay for their retention, so
     /// their topic is removed later.
-    void deleted(String group) {
-        if (ownTopics(group).isEmpty()) {
+    ///
+    /// @param barredUntilMillis the result of [#barEnd] before the deletion
+    void deleted(String group, long barredUntilMillis) {
+        if (barredUntilMillis == 0 && ownTopics(group).isEmpty()) {
             GROUP_USES.delete(keys, group);
         } else {
-            track(group);
+            track(group, barredUntilMillis);
         }
+    }
+
+    /// Returns until when a group must be barred if it is deleted now; 0 if it is not in use.
+    long barEnd(String group) {
+        if (keys.featureLevel() < FeatureLevel.THIRD) {
+            return 0;
+        }
+        List<Topic> topics = existing(reader.topicsOf(group).stream());
+        if (topics.stream().noneMatch(topic -> isInUse(topic.name(), group))) {
+            return 0;
+        }
+        long retentionMillis =
+                topics.stream().mapToLong(Topic::retentionMillis).max().orElseThrow();
+        return Delays.end(keys, retentionMillis, MessagingOperation.RemoveIdleGroups.IDLE_MILLIS_MAX);
+    }
+
+    private boolean isInUse(String topic, String group) {
+        return isConnected(topic, group)
+                || reader.subscription(topic, group) instanceof StoredSubscription subscription
+                        && subscription.usedMillis() != 0
+                        && keys.timeMillis() - subscription.usedMillis() < IN_USE_MILLIS;
+    }
+
+    private boolean isConnected(String topic, String group) {
+        return !WAITERS.where(topic, group).isEmpty(keys)
+                || !DELIVERIES.where(topic, group).isEmpty(keys);
+    }
+
+    /// Refuses a consumer whose group was deleted.
+    ///
+    /// @param joinedRevision the revision that created the group which the consumer has joined; 0
+    ///     for a new consumer, which is refused only while the group is barred
+    void requireNotDeleted(String group, long joinedRevision) {
+        long createRevision = reader.groupRevision(group);
+        if (joinedRevision == 0 ? createRevision == 0 && isBarred(group) : createRevision != joinedRevision) {
+            throw MessagingRefusal.groupDeleted(group);
+        }
+    }
+
+    private boolean isBarred(String group) {
+        return keys.featureLevel() >= FeatureLevel.THIRD
+                && GROUP_USES.get(keys, group) instanceof GroupUse use
+                && keys.timeMillis() < use.barredUntilMillis();
     }
 
     /// Returns the group's topics for dead letters and retries, as far as they exist.
@@ -91,7 +145,7 @@ final class IdleGroups {
             long unusedMillis = keys.timeMillis() - usedMillis;
             if (unusedMillis < idleMillis) {
                 checkAgain(group, usedMillis);
-            } else if (mayHaveMessages(group, unusedMillis)) {
+            } else if (isBarred(group) || mayHaveMessages(group, unusedMillis)) {
                 checkAgain(group, keys.timeMillis());
             } else {
                 remove(group);
@@ -104,8 +158,8 @@ final class IdleGroups {
 
     /// Schedules the next examination for one idle period after `fromMillis`.
     private void checkAgain(String group, long fromMillis) {
-        long usedMillis = Objects.requireNonNull(GROUP_USES.get(keys, group)).usedMillis();
-        GROUP_USES.put(keys, group, new GroupUse(usedMillis, fromMillis));
+        GroupUse use = Objects.requireNonNull(GROUP_USES.get(keys, group));
+        GROUP_USES.put(keys, group, new GroupUse(use.usedMillis(), fromMillis, use.barredUntilMillis()));
     }
 
     /// Returns the latest time at which the group may have been used.
@@ -115,8 +169,7 @@ final class IdleGroups {
         }
         long usedMillis = Objects.requireNonNull(GROUP_USES.get(keys, group)).usedMillis();
         for (String topic : reader.topicsOf(group)) {
-            if (!WAITERS.where(topic, group).isEmpty(keys)
-                    || !DELIVERIES.where(topic, group).isEmpty(keys)) {
+            if (isConnected(topic, group)) {
                 return keys.timeMillis();
             }
             if (reader.subscription(topic, group) instanceof StoredSubscription subscription) {

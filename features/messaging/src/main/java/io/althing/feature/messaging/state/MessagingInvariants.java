@@ -4,6 +4,7 @@ import static io.althing.feature.messaging.state.entry.MessagingTables.BATCHES;
 import static io.althing.feature.messaging.state.entry.MessagingTables.BLOCKED;
 import static io.althing.feature.messaging.state.entry.MessagingTables.DELIVERIES;
 import static io.althing.feature.messaging.state.entry.MessagingTables.ORDER_KEYS;
+import static io.althing.feature.messaging.state.entry.MessagingTables.REPLAYS;
 import static io.althing.feature.messaging.state.entry.MessagingTables.RETRIES;
 import static io.althing.feature.messaging.state.entry.MessagingTables.SUBSCRIPTIONS;
 import static io.althing.feature.messaging.state.entry.MessagingTables.TIMERS;
@@ -12,15 +13,23 @@ import static io.althing.feature.messaging.state.entry.MessagingTables.WAITERS;
 import static io.althing.platform.state.StateInvariant.require;
 
 import io.althing.feature.messaging.state.entry.DueTask;
+import io.althing.feature.messaging.state.entry.HeldDeliveries;
 import io.althing.feature.messaging.state.entry.MessagingTables.BatchKey;
 import io.althing.feature.messaging.state.entry.MessagingTables.Generation;
 import io.althing.feature.messaging.state.entry.MessagingTables.OrderKey;
+import io.althing.feature.messaging.state.entry.MessagingTables.RetryKey;
+import io.althing.feature.messaging.state.entry.MessagingTables.SubscriptionKey;
+import io.althing.feature.messaging.state.entry.StoredSubscription;
+import io.althing.feature.messaging.state.entry.TopicBacklog;
+import io.althing.feature.messaging.state.model.Position;
 import io.althing.feature.messaging.state.model.Topic;
+import io.althing.platform.state.Row;
 import io.althing.store.module.KeyspaceView;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// Checks the invariants between the rows of the messaging state machine. Used by tests.
 final class MessagingInvariants {
@@ -48,6 +57,7 @@ final class MessagingInvariants {
                 var generation =
                         new Generation(row.key().topic(), group, row.value().generation());
                 checkOrder(generation);
+                checkReplays(row, generation);
                 checkServed(generation, row.value().offsets());
             }
         }
@@ -71,7 +81,12 @@ final class MessagingInvariants {
     private void checkServed(Generation generation, List<Long> next) {
         String topic = generation.topic();
         String group = generation.group();
-        boolean isServed = WAITERS.where(topic, group).isEmpty(keys)
+        boolean isIsolatedDue = !RETRIES.where(generation, RetryKey.ISOLATED).isEmpty(keys);
+        var ready = WAITERS.where(topic, group).values(keys, ALL).stream()
+                .map(demand -> new HeldDeliveries(keys, demand.isolates() ? demand.deliveryLease() : 0))
+                .filter(held -> held.acceptsOthers(isIsolatedDue))
+                .toList();
+        boolean isServed = ready.isEmpty()
                 || tasks.contains(new DueTask.ServeGroup(topic, group))
                 || tasks.contains(new DueTask.ServeTopic(topic))
                 || tasks.stream()
@@ -82,12 +97,29 @@ final class MessagingInvariants {
                 || BLOCKED.where(generation).count(keys) >= Dispatcher.BLOCKED_MAX;
         if (!isServed) {
             // Requests deliver all messages that are due, so no message may be pending while consumers wait.
-            require(RETRIES.where(generation).isEmpty(keys), "consumers of " + group + " are served");
+            var retries = RETRIES.where(generation);
+            var wanted = ready.stream().anyMatch(HeldDeliveries::isEmpty)
+                    ? retries
+                    : retries.after(generation, RetryKey.ISOLATED);
+            require(wanted.isEmpty(keys), "consumers of " + group + " are served");
             for (int queue = 0; queue < next.size(); queue++) {
                 require(
                         next.get(queue) == reader.end(topic, queue).nextOffset(),
                         "consumers of " + group + " are served");
             }
+        }
+    }
+
+    /// Checks that each replay that counts as under way is delivered or waits for a retry. Its dead
+    /// letter could otherwise never be replayed again.
+    private void checkReplays(Row<SubscriptionKey, StoredSubscription> subscription, Generation generation) {
+        var replays = REPLAYS.where(generation).keys(keys, ALL);
+        if (!replays.isEmpty()) {
+            var unsettled =
+                    new TreeSet<>(TopicBacklog.unsettled(keys, subscription).toList());
+            replays.forEach(replay -> require(
+                    unsettled.contains(new Position(Position.DEAD_LETTERS, replay.offset())),
+                    replay + " is under way"));
         }
     }
 

@@ -12,6 +12,7 @@ import io.althing.feature.messaging.state.entry.MessagingTables.ConsumerKey;
 import io.althing.feature.messaging.state.entry.MessagingTables.ScheduledKey;
 import io.althing.feature.messaging.state.entry.MessagingTables.ScheduledMessage;
 import io.althing.feature.messaging.state.entry.PreparedEntry;
+import io.althing.feature.messaging.state.entry.StoredDelivery;
 import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.Message;
 import io.althing.feature.messaging.state.model.MessagingNames;
@@ -72,9 +73,13 @@ public final class MessagingModule extends TypedStateMachine<MessagingRequest> {
                 new GroupFilters(keys).markUsed(key.topic(), key.group(), subscription);
             }
         }
-        for (ConsumerKey key : DELIVERIES.attachedTo(keys, lease)) {
+        // A member revokes the lease when the stream of its consumer ends. So an expiry means that the member failed.
+        var loss = isExpiry ? StoredDelivery.Loss.MEMBER_FAILED : StoredDelivery.Loss.CONSUMER_CRASHED;
+        List<ConsumerKey> held = DELIVERIES.attachedTo(keys, lease);
+        for (ConsumerKey key : held) {
+            var delivery = Objects.requireNonNull(DELIVERIES.get(keys, key));
             // Detach the row from the lease, so that it survives until the task has ended the delivery.
-            DELIVERIES.put(keys, key, Objects.requireNonNull(DELIVERIES.get(keys, key)));
+            DELIVERIES.put(keys, key, delivery.lost(loss, held.size() > 1));
             new DueTask.EndDelivery(key).runAt(0, keys);
         }
     }

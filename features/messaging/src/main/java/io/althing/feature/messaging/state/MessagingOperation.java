@@ -230,6 +230,12 @@ public sealed interface MessagingOperation extends Validated
     /// @param moreDeliveries how many deliveries may follow the first one, which saves a log entry
     ///     for each of them. They have the ids after `id`, and share `messagesMax` and `bytesMax`.
     ///     The request continues only while no other consumer of the group waits
+    /// @param isNative whether the rules of the native API apply, rather than those of RocketMQ.
+    ///     Only a message that was delivered alone then loses an attempt if it is not settled (see
+    ///     [io.althing.feature.messaging.state.entry.Isolation]), and the request does not create a
+    ///     group that was deleted while in use
+    /// @param groupRevision the revision that created the group which the consumer has joined. The
+    ///     request is refused if that group was deleted. 0 for a new consumer
     record Take(
             String topic,
             String group,
@@ -241,7 +247,9 @@ public sealed interface MessagingOperation extends Validated
             long lease,
             boolean endsWithLease,
             long id,
-            int moreDeliveries)
+            int moreDeliveries,
+            @Since(3) boolean isNative,
+            @Since(3) long groupRevision)
             implements OfSubscription {
         public static final int MESSAGES_MAX = 1_000;
         public static final int MORE_DELIVERIES_MAX = 31;
@@ -269,6 +277,8 @@ public sealed interface MessagingOperation extends Validated
                     lease,
                     endsWithLease,
                     id,
+                    0,
+                    false,
                     0);
         }
 
@@ -305,7 +315,30 @@ public sealed interface MessagingOperation extends Validated
                     lease,
                     endsWithLease,
                     first,
-                    more);
+                    more,
+                    isNative,
+                    groupRevision);
+        }
+
+        /// Returns a copy of this request with the rules of the native API. It needs feature level
+        /// 3.
+        ///
+        /// @param joinedRevision see `groupRevision`
+        public Take asNative(long joinedRevision) {
+            return new Take(
+                    topic,
+                    group,
+                    filter,
+                    messagesMax,
+                    bytesMax,
+                    expiresAfterMillis,
+                    isWaiting,
+                    lease,
+                    endsWithLease,
+                    id,
+                    moreDeliveries,
+                    true,
+                    joinedRevision);
         }
 
         /// Returns the operation that cancels this request.
@@ -328,7 +361,9 @@ public sealed interface MessagingOperation extends Validated
                     value,
                     endsWithIt,
                     id,
-                    moreDeliveries);
+                    moreDeliveries,
+                    isNative,
+                    groupRevision);
         }
 
         @Override
@@ -383,6 +418,12 @@ public sealed interface MessagingOperation extends Validated
         }
     }
 
+    /// Cancels the requests of a consumer whose stream its member has ended, and gives back its
+    /// messages. Without this operation, the end of the lease would count as a crash of the
+    /// consumer.
+    @Since(3)
+    record Disconnect(String topic, String group, long lease) implements OfSubscription {}
+
     /// Acknowledges messages, so that the group does not get them again.
     record Acknowledge(String topic, String group, List<Handle> handles) implements Settling {
         public Acknowledge {
@@ -422,11 +463,21 @@ public sealed interface MessagingOperation extends Validated
         }
     }
 
-    /// Gives back messages that no handler has seen. They are redelivered at once, and this
-    /// delivery does not count as an attempt.
-    record GiveBack(String topic, String group, List<Handle> handles) implements Settling {
+    /// Gives back messages whose handlers have not begun, or whose steps had conflicts. They are
+    /// redelivered, and this delivery does not count as an attempt.
+    ///
+    /// @param delayMillis the delay until the redelivery, at most a year; 0 or less for none
+    record GiveBack(
+            String topic,
+            String group,
+            List<Handle> handles,
+            @Since(3) long delayMillis) implements Settling {
         public GiveBack {
             handles = List.copyOf(handles);
+        }
+
+        public GiveBack(String topic, String group, List<Handle> handles) {
+            this(topic, group, handles, 0);
         }
     }
 
@@ -452,11 +503,13 @@ public sealed interface MessagingOperation extends Validated
     ///     [Long#MAX_VALUE] to receive only future messages
     record SeekTime(String topic, String group, long toMillis) implements OfSubscription {}
 
-    /// Moves a group to an offset in one queue. The group's open deliveries are kept.
+    /// Moves a group to an offset in one queue. From feature level 3 on, the open deliveries and
+    /// retries of the messages that the group will read again are discarded. All others are kept.
     record SeekOffset(String topic, String group, int queue, long offset) implements OfSubscription {}
 
     /// Delivers a group's dead letters from one topic to the group again. A dead letter is deleted
-    /// once it is acknowledged. Result: [MessagingResponse.Replayed].
+    /// once it is acknowledged. From feature level 3 on, dead letters that are already on their way
+    /// to the group are skipped. Result: [MessagingResponse.Replayed].
     ///
     /// @param topic the topic that the messages were originally sent to
     /// @param fromOffset the first offset to read in the group's dead-letter topic

@@ -136,6 +136,12 @@ public final class MessagingReader {
         return GROUPS.get(keys, name);
     }
 
+    /// Returns the revision that created a group; 0 if there is none.
+    public long groupRevision(String name) {
+        var row = GROUPS.row(keys, name);
+        return row == null ? 0 : row.createRevision();
+    }
+
     QueueEnd end(String topic, int queue) {
         return Objects.requireNonNullElse(QUEUES.get(keys, new QueueKey(topic, queue)), QueueEnd.EMPTY);
     }
@@ -286,6 +292,12 @@ public final class MessagingReader {
             }
         }
         return new Delivery(id, stored.expiresMillis(), messages);
+    }
+
+    /// Returns whether a delivery exists, and has a message that had to be delivered alone.
+    public boolean isIsolated(String topic, String group, long id) {
+        return DELIVERIES.get(keys, new ConsumerKey(topic, group, id)) instanceof StoredDelivery stored
+                && stored.earlierIsolation() != null;
     }
 
     /// Returns the ids of a request's deliveries that have not reached its consumer, in order.

@@ -31,7 +31,8 @@ public final class MessagingRestore {
                     MessagingTables.DELIVERIES,
                     MessagingTables.RETRIES,
                     MessagingTables.ORDER_KEYS,
-                    MessagingTables.BLOCKED)
+                    MessagingTables.BLOCKED,
+                    MessagingTables.REPLAYS)
             .rewritten(MessagingTables.TOPICS, MessagingRestore::topic)
             .rewritten(MessagingTables.QUEUES, MessagingRestore::queue)
             .rewritten(MessagingTables.BATCHES, MessagingRestore::batch)

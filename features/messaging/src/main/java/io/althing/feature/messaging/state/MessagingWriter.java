@@ -20,7 +20,6 @@ import io.althing.feature.messaging.state.entry.DueTask;
 import io.althing.feature.messaging.state.entry.MessagingTables.ScheduledKey;
 import io.althing.feature.messaging.state.entry.MessagingTables.ScheduledMessage;
 import io.althing.feature.messaging.state.entry.PreparedEntry;
-import io.althing.feature.messaging.state.entry.StoredDelivery;
 import io.althing.feature.messaging.state.entry.StoredSubscription;
 import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.Message;
@@ -277,7 +276,8 @@ final class MessagingWriter {
             case MessagingOperation.AcknowledgeAll all -> new Acknowledged(deliveries.acknowledgeAll(all.handles()));
             case MessagingOperation.Reject reject ->
                 new Acknowledged(deliveries.reject(reject.handles(), reject.delayMillis(), reject.reports()));
-            case MessagingOperation.GiveBack back -> new Acknowledged(deliveries.giveBack(back.handles()));
+            case MessagingOperation.GiveBack back ->
+                new Acknowledged(deliveries.giveBack(back.handles(), back.delayMillis()));
             case MessagingOperation.GiveUp giveUp ->
                 new Acknowledged(deliveries.giveUp(giveUp.handles(), giveUp.reports()));
             case MessagingOperation.Extend extend ->
@@ -286,19 +286,14 @@ final class MessagingWriter {
                 deliveries.stopWaiting(stop);
                 yield new Completed();
             }
-            case MessagingOperation.SeekTime seek -> {
-                topics.forgetDeliveries(topic.name(), group.name(), subscription);
-                var offsets = IntStream.range(0, topic.queues())
-                        .mapToObj(queue -> reader.offsetAt(topic.name(), queue, seek.toMillis()))
-                        .toList();
-                var next = new Dispatcher(keys, topic, group, subscription.movedTo(number(), offsets));
-                next.saveOffsets();
-                next.serve();
-                offsetWriter().announceSeek(group.name(), topic.name(), 0, offsets);
+            case MessagingOperation.Disconnect disconnect -> {
+                deliveries.disconnect(disconnect.lease());
                 yield new Completed();
             }
+            case MessagingOperation.SeekTime seek -> seek(topic, group, subscription, seek.toMillis());
             case MessagingOperation.SeekOffset seek -> {
                 reader.requireQueue(topic.name(), seek.queue());
+                deliveries.forgetFrom(new Position(seek.queue(), seek.offset()));
                 long offset = dispatcher.seek(seek.queue(), seek.offset());
                 offsetWriter().announceSeek(group.name(), topic.name(), seek.queue(), List.of(offset));
                 yield new Completed();
@@ -306,6 +301,18 @@ final class MessagingWriter {
             case ReplayDeadLetters all -> replay(all, deadLetters(all), dispatcher, subscription);
             case MessagingOperation.ReplaySelected some -> replay(some, deadLetters(some), dispatcher, subscription);
         };
+    }
+
+    private Completed seek(Topic topic, ConsumerGroup group, StoredSubscription subscription, long toMillis) {
+        topics.forgetDeliveries(topic.name(), group.name(), subscription);
+        var offsets = IntStream.range(0, topic.queues())
+                .mapToObj(queue -> reader.offsetAt(topic.name(), queue, toMillis))
+                .toList();
+        var next = new Dispatcher(keys, topic, group, subscription.movedTo(number(), offsets));
+        next.saveOffsets();
+        next.serve();
+        offsetWriter().announceSeek(group.name(), topic.name(), 0, offsets);
+        return new Completed();
     }
 
     private static boolean isOfConsumer(OfSubscription operation) {
@@ -319,6 +326,9 @@ final class MessagingWriter {
         // The lease belongs to the consumer's member. Clients cannot choose it, so it needs no permission check.
         if (take.lease() != 0 && !keys.hasLease(take.lease())) {
             throw MessagingRefusal.NO_SUCH_LEASE.because("the lease of the consumer has ended: reconnect the consumer");
+        }
+        if (take.isNative()) {
+            new IdleGroups(keys).requireNotDeleted(take.group(), take.groupRevision());
         }
         var group = topics.groupOrNew(take.group(), topic);
         var subscription = filters.select(take, topics.subscription(topic, group, number()));
@@ -341,7 +351,8 @@ final class MessagingWriter {
                 take.expiresAfterMillis(),
                 take.endsWithLease() ? take.lease() : 0,
                 0,
-                take.moreDeliveries());
+                take.moreDeliveries(),
+                take.isNative());
         var delivery = dispatcher.take(id, demand);
         if (delivery != null
                 && delivery.messages().size() <= SMALL_BACKLOG
@@ -386,12 +397,12 @@ final class MessagingWriter {
             StoredSubscription subscription) {
         int count = 0;
         for (StoredMessage message : messages) {
-            if (replay.topic().equals(message.message().properties().get(Message.ORIGINAL_TOPIC))) {
-                var position =
-                        new Position(Position.DEAD_LETTERS, message.position().offset());
-                if (!offsetWriter().replay(replay.group(), message, subscription.usedMillis() != 0)) {
-                    dispatcher.retry(new StoredDelivery.Entry(position, 0, ""), 0);
-                }
+            boolean isWanted =
+                    replay.topic().equals(message.message().properties().get(Message.ORIGINAL_TOPIC))
+                            && !dispatcher.replays.isUnderWay(message.position().offset());
+            if (isWanted
+                    && (offsetWriter().replay(replay.group(), message, subscription.usedMillis() != 0)
+                            || dispatcher.replay(message))) {
                 count++;
             }
         }

@@ -10,20 +10,24 @@ import io.althing.feature.messaging.state.entry.Delays;
 import io.althing.feature.messaging.state.entry.DueTask;
 import io.althing.feature.messaging.state.entry.MessagingTables.Batch;
 import io.althing.feature.messaging.state.entry.MessagingTables.BatchKey;
+import io.althing.feature.messaging.state.entry.MessagingTables.Generation;
 import io.althing.feature.messaging.state.entry.MessagingTables.MessageKey;
 import io.althing.feature.messaging.state.entry.MessagingTables.QueueKey;
 import io.althing.feature.messaging.state.entry.MessagingTables.TopicEntry;
 import io.althing.feature.messaging.state.entry.QueueEnd;
+import io.althing.feature.messaging.state.entry.Replays;
 import io.althing.feature.messaging.state.entry.TopicBacklog;
 import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.Message;
 import io.althing.feature.messaging.state.model.Position;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import io.althing.store.module.Workspace;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /// Adds messages to queues, and deletes old ones.
@@ -170,6 +174,24 @@ final class QueueWriter {
         return batch != null;
     }
 
+    /// Lets a new dead-letter topic begin after the offsets that are still being replayed from a
+    /// deleted one. Those replays would otherwise deliver or remove the new dead letters.
+    private void skipReplayedOffsets(String group) {
+        String name = ConsumerGroup.deadLetters(group);
+        if (keys.featureLevel() < FeatureLevel.THIRD || reader.end(name, 0).nextOffset() > 0) {
+            return;
+        }
+        long first = 0;
+        for (String topic : reader.topicsOf(group)) {
+            long generation =
+                    Objects.requireNonNull(reader.subscription(topic, group)).generation();
+            first = new Replays(keys, new Generation(topic, group, generation)).unusedOffset(first);
+        }
+        if (first > 0) {
+            QUEUES.put(keys, new QueueKey(name, 0), new QueueEnd(first, 0, 0, first, Bytes.EMPTY));
+        }
+    }
+
     /// Appends a message to the group's dead-letter topic, and creates that topic if needed. If
     /// that topic is being deleted, the message is dropped.
     ///
@@ -184,6 +206,7 @@ final class QueueWriter {
         if (entry.isDeleted()) {
             return -1;
         }
+        skipReplayedOffsets(group);
         long offset = append(entry.topic(), List.of(message)).getFirst().offset();
         if (!WAITERS.where(name).isEmpty(keys)) {
             new DueTask.ServeTopic(name).runAt(0, keys);

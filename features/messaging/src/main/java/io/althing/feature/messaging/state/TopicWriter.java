@@ -173,12 +173,13 @@ final class TopicWriter {
         if (reader.group(name) == null) {
             throw MessagingRefusal.noSuchGroup(name);
         }
+        long barredUntilMillis = new IdleGroups(keys).barEnd(name);
         for (String topic : reader.topicsOf(name)) {
             unsubscribe(topic, name);
         }
         GROUPS.delete(keys, name);
         MessagingTables.BROADCAST_BANS.delete(keys, name);
-        freeSpace(() -> new IdleGroups(keys).deleted(name));
+        freeSpace(() -> new IdleGroups(keys).deleted(name, barredUntilMillis));
     }
 
     /// Returns a group, and creates it if it does not exist. A new group is ordered if the topic is

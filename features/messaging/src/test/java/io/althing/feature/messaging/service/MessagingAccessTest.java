@@ -100,7 +100,7 @@ class MessagingAccessTest {
         var take = new Take("orders", "mail", "", 4, 1 << 20, LONG_MILLIS, true, lease, true);
         var earlier = new LinkedBlockingQueue<Delivery>();
         publish("a", 0);
-        var last = messaging.takeSeveral(Caller.ANONYMOUS, take, LONG_MILLIS, abandoned, earlier::add);
+        var last = messaging.takeSeveral(Caller.ANONYMOUS, take, LONG_MILLIS, abandoned, () -> {}, earlier::add);
         awaitWaitingRequests(1);
 
         publish("b", 0);
@@ -116,7 +116,7 @@ class MessagingAccessTest {
         var lease = get(messaging.consumers().newLease().id());
         var take = new Take("orders", "mail", "", 4, 1 << 20, LONG_MILLIS, true, lease, true);
         var first = new CompletableFuture<Delivery>();
-        var last = messaging.takeSeveral(Caller.ANONYMOUS, take, LONG_MILLIS, abandoned, first::complete);
+        var last = messaging.takeSeveral(Caller.ANONYMOUS, take, LONG_MILLIS, abandoned, () -> {}, first::complete);
         publish("a", 0);
         assertThat(text(get(first))).isEqualTo("a");
 

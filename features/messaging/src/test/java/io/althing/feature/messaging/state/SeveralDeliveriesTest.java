@@ -69,7 +69,7 @@ final class SeveralDeliveriesTest {
     @Test
     void theDeliveriesShareTheLimitOfBytes() {
         int bytes = 2 * message("a", "").sizeBytes();
-        var take = new Take(TOPIC, GROUP, "", 10, bytes, 1_000, true, lease, true, ID, 9);
+        var take = new Take(TOPIC, GROUP, "", 10, bytes, 1_000, true, lease, true).withIds(ID, 9);
         send(take);
 
         messaging.publish("a", "b", "c");

@@ -80,8 +80,13 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
     @GuardedBy("this")
     private @Nullable SettlementBatch unsettled;
 
+    /// The revision that created the group which the consumer has joined; 0 if it is not known yet.
+    @GuardedBy("this")
+    private long groupRevision;
+
     @GuardedBy("this")
     private int settlementsUnderWay;
+
     /// The number of times that the client has withdrawn its credit and has not received a
     /// confirmation yet.
     @GuardedBy("this")
@@ -122,9 +127,9 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
         this.out = out;
         this.ended = ended;
         this.lease = access.consumers().newLease();
-        out.setOnCancelHandler(this::end);
+        out.setOnCancelHandler(() -> end(false));
         // Clean up on close too, because an interceptor ends the call when this member loses its leader.
-        out.setOnCloseHandler(this::end);
+        out.setOnCloseHandler(() -> end(true));
         out.setOnReadyHandler(this::ready);
     }
 
@@ -152,6 +157,7 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
             // Do not respond yet. A response would tell the client that it is being served before the cluster has
             // accepted its request.
             first = request;
+            groupRevision = request.getGroupRevision();
             unsettled = new SettlementBatch(access, request.getTopic(), request.getGroup());
         }
         messages += Math.max(0, request.getMoreMessages());
@@ -238,9 +244,7 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
         if (withdrawals > 0) {
             int confirmed = withdrawals;
             withdrawals = 0;
-            out.onNext(ConsumeResponse.newBuilder()
-                    .setConfirmedWithdrawals(confirmed)
-                    .build());
+            out.onNext(newResponse().setConfirmedWithdrawals(confirmed).build());
         }
         if (messages <= 0 || bytes <= 0) {
             return;
@@ -251,21 +255,24 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
         int messagesMax = (int) Math.min(messages, Take.MESSAGES_MAX);
         int bytesMax = withinBudget((int) Math.min(bytes, BYTES_MAX));
         long expiresAfter = MessagingMessages.expiresAfterMillis(subscription.getExpiresAfterMillis(), EXPIRES_MILLIS);
+        var take = new Take(
+                subscription.getTopic(),
+                subscription.getGroup(),
+                subscription.getFilter(),
+                messagesMax,
+                bytesMax,
+                expiresAfter,
+                false,
+                0,
+                false);
+        var request = access.hasNativeRules() ? take.asNative(groupRevision) : take;
         Background.logFailure(lease.id()
                 .thenCompose(id -> access.takeSeveral(
                         caller,
-                        new Take(
-                                subscription.getTopic(),
-                                subscription.getGroup(),
-                                subscription.getFilter(),
-                                messagesMax,
-                                bytesMax,
-                                expiresAfter,
-                                true,
-                                id,
-                                true),
+                        request.waiting(id, true),
                         WAIT_MILLIS,
                         whenAbandoned,
+                        () -> joined(subscription.getGroup()),
                         earlier -> deliver(subscription, earlier)))
                 .whenComplete((delivery, failure) -> {
                     if (failure == null) {
@@ -274,6 +281,19 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
                         fail(failure);
                     }
                 }));
+    }
+
+    /// Remembers which group the cluster has accepted the consumer for, so that later requests can
+    /// neither create that group again nor join its successor.
+    private synchronized void joined(String group) {
+        if (groupRevision == 0 && access.hasNativeRules()) {
+            groupRevision = access.readNow(reader -> reader.groupRevision(group));
+        }
+    }
+
+    @GuardedBy("this")
+    private ConsumeResponse.Builder newResponse() {
+        return ConsumeResponse.newBuilder().setGroupRevision(groupRevision);
     }
 
     /// Returns the size to request, which is reduced if the response budget is nearly full.
@@ -304,7 +324,11 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
         isIdle = false;
         ConsumerGroup group = access.readNow(reader -> Optional.ofNullable(reader.group(subscription.getGroup())))
                 .orElse(null);
-        var response = ConsumeResponse.newBuilder()
+        boolean isIsolated = delivery.messages().size() == 1
+                && access.readNow(
+                        reader -> reader.isIsolated(subscription.getTopic(), subscription.getGroup(), delivery.id()));
+        var response = newResponse()
+                .setIsIsolated(isIsolated)
                 .addAllMessages(MessagingMessages.wire(delivery, access.time()))
                 .setHasOneAttempt(group != null && group.maxAttempts() == 1)
                 .build();
@@ -319,32 +343,37 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
     /// of this method.
     synchronized void sendProgress() {
         if (isIdle && !isOver && first != null) {
-            out.onNext(ConsumeResponse.getDefaultInstance());
+            out.onNext(newResponse().build());
         }
         isIdle = true;
     }
 
     @Override
     public void onError(Throwable cause) {
-        end();
+        end(false);
     }
 
     @Override
     public void onCompleted() {
-        if (end()) {
+        if (end(false)) {
             out.onCompleted();
         }
     }
 
     void fail(Throwable failure) {
-        if (end()) {
-            out.onError(RequestErrors.of(failure));
+        RequestException error = RequestErrors.of(failure);
+        if (end(MessagingAccess.isTemporary(error))) {
+            out.onError(error);
         }
     }
 
     /// Ends the stream and releases its resources. Returns false if it had already ended.
-    private boolean end() {
+    ///
+    /// @param isByMember whether the cause lies with this member or the cluster. Otherwise the
+    ///     consumer counts as crashed if it has left messages unsettled
+    private boolean end(boolean isByMember) {
         CompletableFuture<Void> waiting;
+        ConsumeRequest subscription;
         synchronized (this) {
             if (isOver) {
                 return false;
@@ -354,9 +383,15 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
             // redelivers all unsettled messages.
             sendUnsettled();
             waiting = abandoned;
+            subscription = first;
         }
         unsent.close();
-        lease.close();
+        if (isByMember && subscription != null && access.hasNativeRules()) {
+            lease.closeAfter(id -> access.send(
+                    caller, new MessagingOperation.Disconnect(subscription.getTopic(), subscription.getGroup(), id)));
+        } else {
+            lease.close();
+        }
         waiting.complete(null);
         ended.accept(this);
         return true;

@@ -194,9 +194,18 @@ final class MessagingMessages {
         return switch (outcome) {
             case ACKNOWLEDGED -> new MessagingOperation.Acknowledge(topic, group, handles);
             case REJECTED -> new MessagingOperation.Reject(topic, group, handles, delayMillis, reports);
-            case GIVEN_BACK -> new MessagingOperation.GiveBack(topic, group, handles);
+            case GIVEN_BACK -> new MessagingOperation.GiveBack(topic, group, handles, delayMillis);
             case GIVEN_UP -> new MessagingOperation.GiveUp(topic, group, handles, reports);
             case UNRECOGNIZED -> throw new IllegalArgumentException("unknown outcome: upgrade the server");
         };
+    }
+
+    /// Returns the delay of a settlement. A message that is given back has none below feature level
+    /// 3, where a delay would get the request refused.
+    static long delayMillis(Settlement settlement, boolean hasNativeRules) {
+        if (settlement.getOutcome() != Settlement.Outcome.GIVEN_BACK) {
+            return settlement.getDelayMillis();
+        }
+        return hasNativeRules ? Math.max(0, settlement.getDelayMillis()) : 0;
     }
 }

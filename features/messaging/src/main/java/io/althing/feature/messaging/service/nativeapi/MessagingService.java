@@ -232,7 +232,11 @@ public final class MessagingService extends MessagingGrpc.MessagingImplBase impl
                     false,
                     0,
                     false);
-            return access.take(caller, take, Math.min(request.getWaitMillis(), FetchCall.WAIT_MILLIS_MAX), abandoned)
+            return access.take(
+                            caller,
+                            access.hasNativeRules() ? take.asNative(0) : take,
+                            Math.min(request.getWaitMillis(), FetchCall.WAIT_MILLIS_MAX),
+                            abandoned)
                     .thenApply(delivery -> delivery == null
                             ? TakeResponse.getDefaultInstance()
                             : TakeResponse.newBuilder()
@@ -250,7 +254,7 @@ public final class MessagingService extends MessagingGrpc.MessagingImplBase impl
                             request.getTopic(),
                             request.getGroup(),
                             MessagingMessages.outcome(each),
-                            each.getDelayMillis(),
+                            MessagingMessages.delayMillis(each, access.hasNativeRules()),
                             each.getHandlesList().stream().map(Handle::parse).toList(),
                             access.reports(each.getHandlesCount(), each.getError(), each.getConsumer())))
                     .toArray(MessagingOperation[]::new);

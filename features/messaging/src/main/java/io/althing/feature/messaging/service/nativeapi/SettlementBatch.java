@@ -54,7 +54,9 @@ final class SettlementBatch {
     /// @throws IllegalArgumentException if the settlement is not valid
     /// @throws RequestException if the settlement has no outcome
     void add(Settlement settlement) {
-        var kind = new Kind(MessagingMessages.outcome(settlement), settlement.getDelayMillis());
+        var kind = new Kind(
+                MessagingMessages.outcome(settlement),
+                MessagingMessages.delayMillis(settlement, access.hasNativeRules()));
         var handles = settlement.getHandlesList().stream().map(Handle::parse).toList();
         // Validate the outcome and the number of handles before the batch is changed.
         operation(kind, handles).validate();

@@ -74,13 +74,29 @@ public final class MessagingTables {
     /// would take too long.
     public record Generation(String topic, String group, long number) {}
 
-    public record RetryKey(Generation generation, long dueMillis, Position position) {}
+    /// The key of a retry.
+    ///
+    /// @param dueMillis when the message may be delivered again; 0 for immediately, or [#ISOLATED]
+    public record RetryKey(Generation generation, long dueMillis, Position position) {
+        /// The due time of the messages that must be delivered alone. They are due immediately, and
+        /// sort before all other retries.
+        public static final long ISOLATED = -1;
+    }
+
+    /// A dead letter that is on its way to a subscription.
+    ///
+    /// @param offset the offset in the group's dead-letter topic
+    public record ReplayKey(Generation generation, long offset) {}
 
     /// A message that is waiting to be delivered again.
     ///
     /// @param attempts the number of attempts that the message has used so far
     /// @param orderKey the order key that the message blocks for its group; empty if none
-    public record Retry(int attempts, String orderKey) {}
+    /// @param isolation why the message must be delivered alone; null if it need not be
+    public record Retry(
+            int attempts,
+            String orderKey,
+            @Since(3) @Nullable Isolation isolation) {}
 
     public record OrderKey(Generation generation, String orderKey) {}
 
@@ -142,7 +158,10 @@ public final class MessagingTables {
     ///
     /// @param usedMillis the last use that the group's subscriptions do not show
     /// @param checkedMillis the group is examined again one idle period after this time
-    public record GroupUse(long usedMillis, long checkedMillis) {}
+    /// @param barredUntilMillis for a group that was deleted while in use, the time until which no
+    ///     consumer of the native API may create it again; otherwise 0
+    public record GroupUse(
+            long usedMillis, long checkedMillis, @Since(3) long barredUntilMillis) {}
 
     public record GroupCheck(long checkedMillis, String group) {}
 
@@ -246,7 +265,8 @@ public final class MessagingTables {
 
     public static final Table<GroupCheck, Empty> GROUP_CHECKS = Table.ofKeys(23, "group checks", GroupCheck.class);
 
-    /// The groups that consumers have created, and the deleted groups whose topics still exist.
+    /// The groups that consumers have created, and the deleted groups that are barred or whose
+    /// topics still exist.
     public static final Table<String, GroupUse> GROUP_USES = Table.of(22, "group uses", String.class, GroupUse.class)
             .indexedBy(GROUP_CHECKS, (group, use) -> List.of(new GroupCheck(use.checkedMillis, group)))
             .retention(Retention.automatic("The idle group is removed, or a user saves it."));
@@ -283,6 +303,12 @@ public final class MessagingTables {
             .since(FeatureLevel.SECOND)
             .retention(Retention.automatic("The message is acknowledged or deleted."));
 
+    /// The replayed dead letters that are delivered, or wait to be delivered.
+    public static final Table<ReplayKey, Empty> REPLAYS = Table.ofKeys(30, "replays", ReplayKey.class)
+            .since(FeatureLevel.THIRD)
+            .retention(Retention.automatic(
+                    "The dead letter is acknowledged, fails again, or is discarded with its subscription."));
+
     public static final List<Table<?, ?>> ALL = List.of(
             TOPICS,
             GROUPS,
@@ -308,7 +334,8 @@ public final class MessagingTables {
             ID_HASHES,
             RECEIPTS,
             ANSWERED,
-            FAILURES);
+            FAILURES,
+            REPLAYS);
 
     private MessagingTables() {}
 }

@@ -33,7 +33,9 @@ public enum MessagingRefusal implements Refusal.Reason {
     /// The filter rejects messages that other consumers of the group want.
     OTHER_FILTER(Refusal.Kind.FAILED_PRECONDITION),
     /// The producer has used the number of the request for a request with other content.
-    NUMBER_USED(Refusal.Kind.ALREADY_EXISTS);
+    NUMBER_USED(Refusal.Kind.ALREADY_EXISTS),
+    /// The group of the consumer was deleted, and the consumer may not create it again.
+    GROUP_DELETED(Refusal.Kind.NOT_FOUND);
 
     private final Refusal.Kind kind;
 
@@ -56,6 +58,12 @@ public enum MessagingRefusal implements Refusal.Reason {
     public static RefusalException noSuchGroup(String name) {
         return NO_SUCH_GROUP.because("there is no consumer group " + name
                 + ": start a consumer, or create it with ctl group create " + name);
+    }
+
+    public static RefusalException groupDeleted(String name) {
+        return GROUP_DELETED.because("the consumer group " + name + " was deleted while it was in use: stop this"
+                + " consumer. To consume again, run ctl group create " + name + ", choose the first message with"
+                + " ctl group seek, and start a new consumer");
     }
 
     public static RefusalException numberUsed(String cause) {
