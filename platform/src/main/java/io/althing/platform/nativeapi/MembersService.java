@@ -32,6 +32,7 @@ import io.althing.store.command.Command;
 import io.althing.store.command.MembershipChange;
 import io.grpc.stub.StreamObserver;
 import java.time.InstantSource;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.stream.Stream;
@@ -58,6 +59,7 @@ final class MembersService extends MembersGrpc.MembersImplBase {
             MemberView old = find(request.getMember());
             List<String> urls =
                     request.getPeerUrlsCount() == 0 ? old.peerUrls() : PeerUrls.validated(request.getPeerUrlsList());
+            checkMajorityRemains(old, urls);
             long id = MemberIds.addedMember(urls, clock.instant().getEpochSecond() ^ old.id())
                     .value();
             member.changeMembers(
@@ -65,6 +67,17 @@ final class MembersService extends MembersGrpc.MembersImplBase {
                     new MembershipChange.Replace(old.id(), id, urls),
                     UnaryResponses.onSuccess(call, _ -> UnaryResponses.complete(call, response(old, id, urls))));
         });
+    }
+
+    /// The membership rules refuse this case too, but with etcd's error, which names no remedy.
+    private void checkMajorityRemains(MemberView old, List<String> urls) {
+        long voters =
+                member.members().stream().filter(each -> !each.isLearner()).count();
+        if (!old.isLearner() && voters <= 2 && !Collections.disjoint(old.peerUrls(), urls)) {
+            throw ErrorKind.FAILED_PRECONDITION.because("althing: the cluster has no majority without " + old.name()
+                    + ", so that member must keep running until its replacement has caught up: give the"
+                    + " replacement another address with --peer-urls");
+        }
     }
 
     /// Transfers leadership. The request goes through the log, so that it reaches the leader from

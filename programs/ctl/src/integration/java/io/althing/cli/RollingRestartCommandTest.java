@@ -115,7 +115,7 @@ class RollingRestartCommandTest {
                         .acquire()
                         .await()) {
             assertThat(supervise("rolling-restart", touch(), "--wait", "1").err())
-                    .contains("nothing was restarted: another rolling restart holds the lock");
+                    .contains("waiting up to 1 s", "nothing was restarted: another rolling restart holds the lock");
         }
     }
 

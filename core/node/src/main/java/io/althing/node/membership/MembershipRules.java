@@ -8,6 +8,7 @@ import io.althing.store.cluster.MemberRecord.VotingStatus;
 import io.althing.store.cluster.MembershipState;
 import io.althing.store.command.MembershipChange;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +44,7 @@ final class MembershipRules {
             case MembershipChange.Add add -> connectedMin == null ? null : refusalOfAddition(add, connectedMin);
             case MembershipChange.Remove(var id) -> refusalOfRemoval(id);
             case MembershipChange.Promote(var id) -> refusalOfPromotion(id);
-            case MembershipChange.Replace(var id, var _, var _) -> refusalOfReplacement(id);
+            case MembershipChange.Replace(var id, var _, var peerUrls) -> refusalOfReplacement(id, peerUrls);
             case MembershipChange.Publish _, MembershipChange.Update _, MembershipChange.CancelPromotion _ -> null;
         };
     }
@@ -101,12 +102,17 @@ final class MembershipRules {
 
     /// Refuses to replace a voter unless a majority of the voters is connected, which is needed to
     /// add the replacement. A member that waits for its promotion is not needed for that.
-    private @Nullable Reason refusalOfReplacement(long id) {
+    ///
+    /// The old member does not count if it has to stop before its replacement can use its address.
+    private @Nullable Reason refusalOfReplacement(long id, List<String> peerUrls) {
         List<MemberRecord> present = voters().stream()
                 .filter(each -> configuration.isVoter(new MemberId(each.id())))
                 .toList();
         boolean isVoter = present.stream().anyMatch(each -> each.id() == id);
-        boolean isHealthy = connected(present, Duration.ZERO) >= majority(present.size());
+        List<MemberRecord> staying = present.stream()
+                .filter(each -> each.id() != id || Collections.disjoint(each.peerUrls(), peerUrls))
+                .toList();
+        boolean isHealthy = connected(staying, Duration.ZERO) >= majority(present.size());
         return isVoter && !isHealthy ? Reason.UNHEALTHY : null;
     }
 

@@ -8,6 +8,9 @@ import io.althing.node.environment.Environment;
 import io.althing.store.SiteApplier;
 import io.althing.store.StoreView;
 import io.althing.store.auth.Caller;
+import io.althing.store.cluster.FullCopy;
+import io.althing.store.cluster.SiteRole;
+import io.althing.store.cluster.SiteState;
 import io.althing.store.cluster.Sites;
 import io.althing.store.cluster.StandbyState;
 import io.althing.store.cluster.Successor;
@@ -132,22 +135,34 @@ public final class MemberStandby implements StandbyControl {
         CompletableFuture<?> ready = hasData() ? own.current() : CompletableFuture.completedFuture(true);
         return ready.thenCompose(_ -> {
             StandbyState standby = own.sites().standby();
+            SiteState site = own.sites().own();
+            if (site.role() == SiteRole.RETIRED && site.successor() instanceof Successor successor) {
+                // A successor that is not promoted yet still needs this cluster as its source. The follower
+                // opens the copy again, and checks that it comes from the successor.
+                return openCopy(from, successor.clusterId(), standby).thenCompose(_ -> writeRejoin(caller));
+            }
             if (standby.primary() == null) {
                 return writeRejoin(caller);
             }
             // The operator gives up the data for the source as it is now, and not for whatever is there later.
-            return from.openCopy(standby.primaryId(), own.report(standby))
-                    .exceptionally(failure -> {
-                        throw new Refused("the standby keeps its data, because its source has no copy for it: "
-                                + OwnCluster.messageOf(failure));
-                    })
-                    .thenCompose(opened -> {
-                        // Check first, because the standby stops following with the rejoin.
-                        own.checkSpaceFor(opened.copy());
-                        return writeRejoin(caller).thenCompose(_ -> own.beginCopy(opened.copy()));
-                    })
+            return openCopy(from, standby.primaryId(), standby)
+                    .thenCompose(copy -> writeRejoin(caller).thenCompose(_ -> own.beginCopy(copy)))
                     .thenAccept(_ -> {});
         });
+    }
+
+    /// Checks that the source has a copy, and that it fits on the disk. This comes first, because a
+    /// rejoin makes a standby stop following, and a retired primary stop serving its standbys.
+    private CompletableFuture<FullCopy> openCopy(PrimarySource from, long primaryId, StandbyState standby) {
+        return from.openCopy(primaryId, own.report(standby))
+                .exceptionally(failure -> {
+                    throw new Refused("this cluster keeps its role and its data, because its source has no copy"
+                            + " for it: " + OwnCluster.messageOf(failure));
+                })
+                .thenApply(opened -> {
+                    own.checkSpaceFor(opened.copy());
+                    return opened.copy();
+                });
     }
 
     private CompletableFuture<Void> writeRejoin(Caller caller) {

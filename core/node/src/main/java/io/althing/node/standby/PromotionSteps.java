@@ -5,6 +5,7 @@ import io.althing.node.StandbyControl;
 import io.althing.store.auth.Caller;
 import io.althing.store.cluster.LogState;
 import io.althing.store.cluster.LostWrites;
+import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.cluster.SiteRole;
 import io.althing.store.cluster.Sites;
 import io.althing.store.cluster.StandbyState;
@@ -12,14 +13,16 @@ import io.althing.store.cluster.Successor;
 import io.althing.store.command.SiteChange;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// One promotion. It runs at the member that received the request, which need not be the leader.
 ///
-/// 1. Ask the primary to retire. A planned switch needs that; other promotions go on without it.
-/// 2. Wait until the standby has everything that it can still get.
-/// 3. If writes may be lost, wait until the primary's clients have given up their locks.
-/// 4. Write the entry that promotes the cluster.
+/// 1. For a planned switch, prove that the standby follows, because the next step stops all writes.
+/// 2. Ask the primary to retire. A planned switch needs that; other promotions go on without it.
+/// 3. Wait until the standby has everything that it can still get.
+/// 4. If writes may be lost, wait until the primary's clients have given up their locks.
+/// 5. Write the entry that promotes the cluster.
 ///
 /// Each attempt has a new generation. The standby concludes that nothing is lost only if the
 /// primary has retired for this very generation, and not for an earlier attempt, which the
@@ -34,6 +37,8 @@ final class PromotionSteps {
     /// How long a planned switch waits without progress. A primary with a backup as the only link
     /// needs up to an upload interval.
     private static final Duration SWITCH_PATIENCE = Duration.ofSeconds(60);
+    /// How long a planned switch waits for the end of a problem that the standby reports.
+    private static final Duration PROBLEM_PATIENCE = Duration.ofSeconds(3);
 
     private final OwnCluster own;
     private final @Nullable PrimarySource source;
@@ -65,9 +70,52 @@ final class PromotionSteps {
 
     CompletableFuture<StandbyControl.Promoted> run() {
         check();
-        CompletableFuture<?> drained =
-                own.sites().isStandby() && source != null ? drain(source) : CompletableFuture.completedFuture(true);
+        CompletableFuture<?> drained = CompletableFuture.completedFuture(true);
+        if (own.sites().isStandby() && source instanceof PrimarySource from) {
+            drained = promotion.mayLoseWrites() ? drain(from) : awaitReadiness().thenCompose(_ -> drain(from));
+        }
         return drained.thenCompose(_ -> awaitLocks()).thenCompose(_ -> write());
+    }
+
+    /// Checks that the standby could finish a planned switch, and would accept writes afterwards.
+    private CompletableFuture<?> awaitReadiness() {
+        for (MemberAlarm alarm : own.member().store().alarms()) {
+            if (alarm.kind().refusesPuts() || alarm.kind() == MemberAlarm.Kind.CORRUPT) {
+                throw notBegun("this cluster has the alarm " + alarm.kind() + ", so it would refuse writes");
+            }
+        }
+        long caughtUpMillis = own.sites().standby().progress().caughtUpMillis();
+        return awaitCatchUp(caughtUpMillis, SWITCH_PATIENCE.dividedBy(PROBLEM_PATIENCE));
+    }
+
+    /// Waits until the standby has reached the end of its source's log once more. The absence of a
+    /// problem would prove less: a standby that is behind may not have met the entry that it cannot
+    /// apply.
+    private CompletableFuture<Boolean> awaitCatchUp(long earlierMillis, long rounds) {
+        BooleanSupplier hasCaughtUp = () -> {
+            StandbyState standby = own.sites().standby();
+            return standby.need() == StandbyState.Need.ENTRIES
+                    && standby.problem().isEmpty()
+                    && standby.progress().caughtUpMillis() > earlierMillis;
+        };
+        return own.await(hasCaughtUp, POLL, PROBLEM_PATIENCE).thenCompose(isReady -> {
+            if (isReady) {
+                return CompletableFuture.completedFuture(true);
+            }
+            String problem = own.sites().standby().problem();
+            if (!problem.isEmpty()) {
+                throw notBegun("this standby does not follow: " + problem);
+            }
+            if (rounds == 1) {
+                throw notBegun("this standby has not caught up within " + SWITCH_PATIENCE.toSeconds() + " s");
+            }
+            return awaitCatchUp(earlierMillis, rounds - 1);
+        });
+    }
+
+    private static StandbyControl.Refused notBegun(String why) {
+        return new StandbyControl.Refused("the switch has not asked the primary to retire, because " + why
+                + ". Remove the cause, and repeat the switch. If the primary is lost, run `ctl standby promote`");
     }
 
     private void check() {
@@ -116,6 +164,10 @@ final class PromotionSteps {
                     if (primary.isPrimary()) {
                         throw notSwitched("the source has refused to retire, because it is not the cluster that this"
                                 + " standby has followed");
+                    }
+                    if (primary.successor() instanceof Successor other && other.clusterId() != own.id()) {
+                        throw notSwitched("the primary has retired for another standby, which is at "
+                                + String.join(",", other.clientUrls()));
                     }
                     return awaitEntries(SWITCH_PATIENCE);
                 });

@@ -33,15 +33,28 @@ public final class MemberCommands {
 
     /// Finds a member by its id or its name.
     static ClusterMember find(Althing althing, String idOrName) {
-        List<ClusterMember> all = althing.membership().list().await();
-        return all.stream()
+        return find(althing.membership().list().await(), idOrName);
+    }
+
+    static ClusterMember find(List<ClusterMember> all, String idOrName) {
+        List<ClusterMember> found = all.stream()
                 .filter(each -> Long.toHexString(each.id()).equals(idOrName.replaceFirst("^0+", ""))
-                        || each.name().equals(idOrName))
-                .findFirst()
-                .orElseThrow(() -> CommandFailure.failed("there is no member " + idOrName + ", only "
-                        + all.stream()
-                                .map(each -> Long.toHexString(each.id()) + " (" + name(each) + ")")
-                                .collect(Collectors.joining(", "))));
+                        || !idOrName.isEmpty() && each.name().equals(idOrName))
+                .toList();
+        if (found.isEmpty()) {
+            throw CommandFailure.failed("there is no member " + idOrName + ", only " + describe(all));
+        }
+        if (found.size() > 1) {
+            throw CommandFailure.failed("several members have that name, as during a replacement: " + describe(found)
+                    + "; find the right one with `ctl member list`, and give its id");
+        }
+        return found.getFirst();
+    }
+
+    private static String describe(List<ClusterMember> members) {
+        return members.stream()
+                .map(each -> Long.toHexString(each.id()) + " (" + name(each) + ")")
+                .collect(Collectors.joining(", "));
     }
 
     private static final class ListMembers extends ClusterCommand {

@@ -120,9 +120,13 @@ final class RollingRestartCommand extends CtlCommand {
                 // The first attempt does not wait. A short wait can end before a slow cluster has granted a free lock.
                 return lock.tryAcquire()
                         .await()
-                        .or(() -> lock.tryAcquire(wait).await())
-                        .orElseThrow(() -> new RestartFailedException(
-                                "another rolling restart holds the lock " + LOCK + "; wait until it has ended"));
+                        .or(() -> {
+                            commonOptions.printNote("another rolling restart holds the lock " + LOCK
+                                    + "; waiting up to " + wait.toSeconds() + " s, in case that run was killed");
+                            return lock.tryAcquire(wait).await();
+                        })
+                        .orElseThrow(() -> new RestartFailedException("another rolling restart holds the lock " + LOCK
+                                + "; wait until it has ended. `ctl lock show " + LOCK + "` names its client"));
             } catch (QuotaExceededException _) {
                 // A restart may be the way to raise the quota.
             }

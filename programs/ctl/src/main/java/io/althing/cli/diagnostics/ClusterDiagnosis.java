@@ -56,8 +56,9 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
 
     public List<Finding> findings() {
         List<Finding> all = new ArrayList<>();
-        members.forEach(each -> all.add(
-                SpaceCheck.sickness(each).or(() -> ApplyCheck.blockage(each)).orElseGet(() -> answers(each))));
+        members.forEach(each -> all.add(SpaceCheck.sickness(each)
+                .or(() -> ApplyCheck.blockage(each))
+                .orElseGet(() -> ResponseCheck.of(each, members))));
         all.add(new PeerCheck(members).leader(voters));
         all.add(FeatureLevelCheck.versions(members));
         all.addAll(FeatureLevelCheck.of(members));
@@ -96,16 +97,6 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
         }
         all.addAll(WorkloadCheck.of(members, now));
         return all;
-    }
-
-    private static Finding answers(MemberReport memberReport) {
-        var topic = Finding.about("answers", memberReport.name());
-        return memberReport.status().isPresent()
-                ? topic.ok("it responds at " + memberReport.endpoint())
-                : topic.failed(
-                        "it does not respond: " + memberReport.failure(),
-                        "check its log and restart it; if its disk is lost, run `ctl member replace "
-                                + memberReport.name() + "`");
     }
 
     private List<MemberStatus> statuses() {

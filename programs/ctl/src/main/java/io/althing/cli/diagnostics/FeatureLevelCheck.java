@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /// Reports the cluster's feature level, or the members that prevent it from rising. The feature
@@ -15,6 +16,7 @@ import java.util.stream.Collectors;
 final class FeatureLevelCheck {
     private static final String CHECK = "feature-level";
     private static final String MEMBERS = "althing_member_feature_level";
+    private static final String PROGRAM = "althing_program_feature_level";
 
     private static final Finding.Topic VERSIONS = Finding.about("versions", "cluster");
 
@@ -49,8 +51,33 @@ final class FeatureLevelCheck {
                 : behind;
     }
 
-    /// Compares the versions of etcd's API that the members serve.
+    /// Compares the members' versions of Althing, and then their versions of etcd's API.
     static Finding versions(List<MemberReport> members) {
+        Map<Long, List<MemberReport>> byLevel = members.stream()
+                .filter(MemberReport::isComplete)
+                .collect(
+                        Collectors.groupingBy(each -> programLevel(each.metrics()), TreeMap::new, Collectors.toList()));
+        if (byLevel.size() <= 1) {
+            return apiVersions(members);
+        }
+        String groups = byLevel.entrySet().stream()
+                .map(each -> each.getKey() + " (" + MemberReport.names(each.getValue()) + ")")
+                .collect(Collectors.joining(", "));
+        return VERSIONS.warning(
+                "the members run different versions of Althing, which support these feature levels: " + groups,
+                "finish the upgrade or the rollback, one member at a time (see docs/operate/upgrade.md)");
+    }
+
+    /// Returns the highest feature level of a member's version, which `--feature-level-max` does
+    /// not change. Versions 1.0 and 1.1 do not report it, but 1.1 declares a metric that 1.0 lacks.
+    private static long programLevel(MetricsSample metrics) {
+        if (metrics.has(PROGRAM)) {
+            return (long) metrics.sum(PROGRAM);
+        }
+        return metrics.declared().contains("althing_datacenter_stopped") ? 2 : 1;
+    }
+
+    private static Finding apiVersions(List<MemberReport> members) {
         Map<String, List<String>> byVersion = members.stream()
                 .filter(memberReport -> memberReport
                         .status()

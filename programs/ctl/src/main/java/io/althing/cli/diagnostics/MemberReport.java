@@ -30,6 +30,9 @@ public record MemberReport(
         double clockOffsetMillis,
         double clockErrorMillis) {
 
+    /// The endpoint of a member that has never started.
+    public static final String NO_ENDPOINT = "-";
+
     /// Requests the list of the cluster's members.
     static List<ClusterMember> members(CommonOptions commonOptions) {
         return commonOptions.lastKnownMembers();
@@ -46,7 +49,7 @@ public record MemberReport(
     static MemberReport fetch(CommonOptions commonOptions, MemberHttpClient memberHttpClient, ClusterMember member) {
         String name = member.name().isEmpty() ? Long.toHexString(member.id()) : member.name();
         if (member.clientUrls().isEmpty()) {
-            return unreachable(name, "-", "it has not been started yet");
+            return unreachable(name, NO_ENDPOINT, "it has not been started yet");
         }
         String endpoint = endpoint(commonOptions, member);
         MemberStatus status;

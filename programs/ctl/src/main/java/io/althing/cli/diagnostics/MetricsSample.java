@@ -5,16 +5,19 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalDouble;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /// The metrics of a member at one moment, parsed from Prometheus' text format. Each key is a metric
 /// name with its labels. A missing metric counts as 0, because some metrics appear only with their
 /// first event.
 ///
 /// @param isPartial whether the member has left out the samples that need a permission
-public record MetricsSample(Map<String, Double> all, boolean isPartial) {
+/// @param declared the names of the metrics that the member declares, also of those without samples
+public record MetricsSample(Map<String, Double> all, boolean isPartial, Set<String> declared) {
     /// The first line of a page that lacks the samples that need a permission.
     public static final String PARTIAL_NOTE =
             "# Samples that name topics, groups or users need a login with READ on althing/metrics.\n";
@@ -23,10 +26,11 @@ public record MetricsSample(Map<String, Double> all, boolean isPartial) {
 
     private static final Pattern LABEL = Pattern.compile("(\\w+)=\"((?:[^\"\\\\]++|\\\\.)*+)\"");
 
-    static final MetricsSample NONE = new MetricsSample(Map.of(), false);
+    static final MetricsSample NONE = new MetricsSample(Map.of(), false, Set.of());
 
     public MetricsSample {
         all = Map.copyOf(all);
+        declared = Set.copyOf(declared);
     }
 
     public static MetricsSample read(String page) {
@@ -38,7 +42,11 @@ public record MetricsSample(Map<String, Double> all, boolean isPartial) {
                 all.put(parts.group(1) + "{" + labels + "}", number(parts.group(3)));
             }
         });
-        return new MetricsSample(all, page.startsWith(PARTIAL_NOTE));
+        Set<String> declared = page.lines()
+                .filter(line -> line.startsWith("# TYPE "))
+                .map(line -> line.split(" ", -1)[2])
+                .collect(Collectors.toSet());
+        return new MetricsSample(all, page.startsWith(PARTIAL_NOTE), declared);
     }
 
     private static double number(String text) {
@@ -98,7 +106,7 @@ public record MetricsSample(Map<String, Double> all, boolean isPartial) {
     MetricsSample since(MetricsSample before) {
         Map<String, Double> differences = new TreeMap<>();
         all.forEach((key, value) -> differences.put(key, Math.max(value - before.all.getOrDefault(key, 0.0), 0)));
-        return new MetricsSample(differences, isPartial);
+        return new MetricsSample(differences, isPartial, declared);
     }
 
     /// Returns a quantile of a histogram, rounded up to the bound of a bucket. Returns empty if the

@@ -197,6 +197,39 @@ class ClusterDiagnosisTest {
     }
 
     @Test
+    void mixedVersionsAreShownWhileAllMembersHoldTheFeatureLevel() {
+        String held = HEALTHY + """
+                althing_feature_level 1
+                althing_member_feature_level{server_id="1",name="m1"} 1
+                althing_member_feature_level{server_id="2",name="m2"} 1
+                althing_member_feature_level{server_id="3",name="m3"} 1
+                """;
+        String second = held + "# TYPE althing_datacenter_stopped gauge\n";
+        String third = second + "althing_program_feature_level 3\n";
+
+        List<Finding> findings =
+                findings(report(healthy(1), third, 0), report(healthy(2), second, 0), report(healthy(3), held, 0));
+
+        assertOnly(Finding.Grade.WARNING, "versions", "1 (m3), 2 (m2), 3 (m1)", findings);
+    }
+
+    @Test
+    void aMemberThatIsBeingReplacedIsNotToBeReplacedAgain() {
+        String replacing = HEALTHY + "althing_member_replacement{name=\"m3\",To=\"4f\"} 1\n";
+
+        List<Finding> findings = findings(
+                report(healthy(1), replacing, 0),
+                report(2),
+                MemberReport.unreachable("m3", "http://127.0.0.1:32379", "refused"),
+                MemberReport.unreachable("4f", MemberReport.NO_ENDPOINT, "refused"));
+
+        assertThat(findings)
+                .filteredOn(each -> each.check().equals("answers") && each.grade() != Finding.Grade.OK)
+                .hasSize(2)
+                .allMatch(each -> each.advice().startsWith("start the new member 4f"));
+    }
+
+    @Test
     void aMemberThatHasSteppedAsideIsReportedWithTheStateOfItsDisk() {
         String lag = "althing_apply_lag_entries 3";
         String slow = "althing_disk_state{state=\"full\"} 0\nalthing_disk_state{state=\"slow\"} 1";

@@ -80,7 +80,7 @@ final class ClusterAttention {
                 .valueStream()
                 .map(JsonNode::asText)
                 .findFirst()
-                .orElse("-");
+                .orElse(MemberReport.NO_ENDPOINT);
         if (!(member.get("status") instanceof ObjectNode status)) {
             return MemberReport.unreachable(
                     name, endpoint, member.has("error") ? member.get("error").asText() : "no response");

@@ -17,6 +17,7 @@ import io.althing.raft.log.LogPosition;
 import io.althing.server.config.PlaintextListener;
 import io.althing.server.limit.ConnectionLimits;
 import io.althing.store.StoreView;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.cluster.MemberRecord;
 import io.althing.store.cluster.MembershipState;
@@ -45,6 +46,7 @@ public record AlthingMetrics(
         NodeMetrics nodeMetrics = member.metrics();
         member(out, member.status(), member.store());
         featureLevels(out, member.store().membership());
+        replacements(out, member.store().membership());
         apply(out, member.condition().apply());
         diagnosis(out, nodeMetrics);
         diskState(out, member.condition().disk().state);
@@ -139,11 +141,25 @@ public record AlthingMetrics(
                 .sample(membership.featureLevel());
         out.gauge("althing_feature_level_max", "Highest feature level that this member supports.")
                 .sample(featureLevelMax);
+        out.gauge(
+                        "althing_program_feature_level",
+                        "Highest feature level of this member's version, whatever its flags.")
+                .sample(FeatureLevel.NEWEST);
         out.gauge("althing_member_feature_level", "Highest feature level that each member has reported.");
         for (MemberRecord each : membership.members().values()) {
             if (membership.member(each.id()) != null) {
                 int level = each.hasStarted() ? each.featureLevel() : membership.featureLevel();
                 out.sample(level, "server_id", Long.toHexString(each.id()), "name", each.name());
+            }
+        }
+    }
+
+    private static void replacements(PrometheusText out, MembershipState membership) {
+        out.gauge("althing_member_replacement", "1 for each replacement of a member that is not finished.");
+        for (MemberRecord old : membership.members().values()) {
+            if (membership.replacementOf(old.id()) instanceof MemberRecord next) {
+                String id = Long.toHexString(old.id());
+                out.sample(1, "name", old.name().isEmpty() ? id : old.name(), "To", Long.toHexString(next.id()));
             }
         }
     }
