@@ -155,6 +155,7 @@ public final class MessagingFeature implements Feature {
                         "deliveries",
                         "retries",
                         "order keys",
+                        "replays",
                         "blocked",
                         "seeks")
                 .transientRows("waiters", "producers", "scheduled by", "receipts", "answered", "members", "queue locks")

@@ -238,7 +238,7 @@ final class Dispatcher {
         } else {
             save.run();
         }
-        return new Delivery(id, expiresMillis, taken.messages());
+        return new Delivery(id, expiresMillis, taken.messages(), required != null);
     }
 
     private static @Nullable Isolation isolationOf(TakenMessages taken, Offer offer) {
@@ -372,10 +372,10 @@ final class Dispatcher {
         return true;
     }
 
-    /// Removes the dead letter of a message that the group reads again, because a later replay would
-    /// process the message once more.
+    /// If a message that the group reads again has a dead letter, removes that letter. A later replay
+    /// would otherwise process the message once more.
     ///
-    /// @return false if the dead letter is being replayed, so that the group has the message already
+    /// @return false if its dead letter is being replayed, so that the group has the message already
     private boolean replaceDeadLetter(Position original) {
         if (replays.deadLetterOf(original) instanceof Long offset) {
             if (replays.isUnderWay(offset)) {
@@ -389,7 +389,7 @@ final class Dispatcher {
     /// Schedules a dead letter for delivery, unless the group will read its original anyway. The
     /// caller must call [#serve] afterwards.
     ///
-    /// @return whether the dead letter was scheduled
+    /// @return whether it was scheduled
     boolean replay(StoredMessage deadLetter) {
         long offset = deadLetter.position().offset();
         if (replays.originalOf(offset) instanceof Position original

@@ -254,35 +254,7 @@ public sealed interface MessagingOperation extends Validated
         public static final int MESSAGES_MAX = 1_000;
         public static final int MORE_DELIVERIES_MAX = 31;
 
-        /// Creates an operation that gets at most one delivery.
-        public Take(
-                String topic,
-                String group,
-                String filter,
-                int messagesMax,
-                int bytesMax,
-                long expiresAfterMillis,
-                boolean isWaiting,
-                long lease,
-                boolean endsWithLease,
-                long id) {
-            this(
-                    topic,
-                    group,
-                    filter,
-                    messagesMax,
-                    bytesMax,
-                    expiresAfterMillis,
-                    isWaiting,
-                    lease,
-                    endsWithLease,
-                    id,
-                    0,
-                    false,
-                    0);
-        }
-
-        /// Creates an operation for which the cluster chooses the id of the delivery.
+        /// Creates an operation that gets at most one delivery, whose id the cluster chooses.
         public Take(
                 String topic,
                 String group,
@@ -293,7 +265,20 @@ public sealed interface MessagingOperation extends Validated
                 boolean isWaiting,
                 long lease,
                 boolean endsWithLease) {
-            this(topic, group, filter, messagesMax, bytesMax, expiresAfterMillis, isWaiting, lease, endsWithLease, 0);
+            this(
+                    topic,
+                    group,
+                    filter,
+                    messagesMax,
+                    bytesMax,
+                    expiresAfterMillis,
+                    isWaiting,
+                    lease,
+                    endsWithLease,
+                    0,
+                    0,
+                    false,
+                    0);
         }
 
         /// Returns a copy of this request with the given delivery id.
@@ -304,20 +289,7 @@ public sealed interface MessagingOperation extends Validated
         /// Returns a copy of this request whose deliveries have the ids from `first` to
         /// `first + more`.
         public Take withIds(long first, int more) {
-            return new Take(
-                    topic,
-                    group,
-                    filter,
-                    messagesMax,
-                    bytesMax,
-                    expiresAfterMillis,
-                    isWaiting,
-                    lease,
-                    endsWithLease,
-                    first,
-                    more,
-                    isNative,
-                    groupRevision);
+            return copy(isWaiting, lease, endsWithLease, first, more, isNative, groupRevision);
         }
 
         /// Returns a copy of this request with the rules of the native API. It needs feature level
@@ -325,20 +297,7 @@ public sealed interface MessagingOperation extends Validated
         ///
         /// @param joinedRevision see `groupRevision`
         public Take asNative(long joinedRevision) {
-            return new Take(
-                    topic,
-                    group,
-                    filter,
-                    messagesMax,
-                    bytesMax,
-                    expiresAfterMillis,
-                    isWaiting,
-                    lease,
-                    endsWithLease,
-                    id,
-                    moreDeliveries,
-                    true,
-                    joinedRevision);
+            return copy(isWaiting, lease, endsWithLease, id, moreDeliveries, true, joinedRevision);
         }
 
         /// Returns the operation that cancels this request.
@@ -350,6 +309,11 @@ public sealed interface MessagingOperation extends Validated
 
         /// Returns a copy of this request that waits for messages until the given lease ends.
         public Take waiting(long value, boolean endsWithIt) {
+            return copy(true, value, endsWithIt, id, moreDeliveries, isNative, groupRevision);
+        }
+
+        private Take copy(
+                boolean waits, long leaseId, boolean ends, long first, int more, boolean asNative, long joined) {
             return new Take(
                     topic,
                     group,
@@ -357,13 +321,13 @@ public sealed interface MessagingOperation extends Validated
                     messagesMax,
                     bytesMax,
                     expiresAfterMillis,
-                    true,
-                    value,
-                    endsWithIt,
-                    id,
-                    moreDeliveries,
-                    isNative,
-                    groupRevision);
+                    waits,
+                    leaseId,
+                    ends,
+                    first,
+                    more,
+                    asNative,
+                    joined);
         }
 
         @Override

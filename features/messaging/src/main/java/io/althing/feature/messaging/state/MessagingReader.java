@@ -291,13 +291,7 @@ public final class MessagingReader {
                 messages.add(new Delivery.Received(message(batch, position), entry.attempt()));
             }
         }
-        return new Delivery(id, stored.expiresMillis(), messages);
-    }
-
-    /// Returns whether a delivery exists, and has a message that had to be delivered alone.
-    public boolean isIsolated(String topic, String group, long id) {
-        return DELIVERIES.get(keys, new ConsumerKey(topic, group, id)) instanceof StoredDelivery stored
-                && stored.earlierIsolation() != null;
+        return new Delivery(id, stored.expiresMillis(), messages, stored.earlierIsolation() != null);
     }
 
     /// Returns the ids of a request's deliveries that have not reached its consumer, in order.

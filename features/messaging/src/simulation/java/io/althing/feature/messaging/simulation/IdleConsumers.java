@@ -108,7 +108,7 @@ final class IdleConsumers {
 
     private void await(Connection connection, long lease) {
         long id = random.nextLong(1, Long.MAX_VALUE);
-        var take = new MessagingOperation.Take(TOPIC, TOPIC, "", 1, 1, 3_000, true, lease, false, id);
+        var take = new MessagingOperation.Take(TOPIC, TOPIC, "", 1, 1, 3_000, true, lease, false).withId(id);
         var stop = new MessagingOperation.StopWaiting(TOPIC, TOPIC, id);
         members.write(CLIENT, take, response -> {
             // Track only requests with a known outcome. The simulator can delay the others for longer than is

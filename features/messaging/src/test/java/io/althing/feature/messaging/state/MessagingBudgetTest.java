@@ -66,7 +66,7 @@ class MessagingBudgetTest {
     void aMessageReachesManyGroupsInSeveralEntries() {
         long lease = fixture.lease();
         var groups = IntStream.range(0, 80).mapToObj(group -> "g" + group).toList();
-        groups.forEach(group -> fixture.done(new Take(TOPIC, group, "", 1, 1, 60_000, true, lease, true, 7)));
+        groups.forEach(group -> fixture.done(new Take(TOPIC, group, "", 1, 1, 60_000, true, lease, true).withId(7)));
 
         fixture.publish(message(List.of(), Map.of(), LARGE));
         assertThat(groups).anyMatch(group -> fixture.reader().isWaiting(TOPIC, group, 7));

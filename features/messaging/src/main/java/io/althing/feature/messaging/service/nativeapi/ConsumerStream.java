@@ -324,11 +324,8 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
         isIdle = false;
         ConsumerGroup group = access.readNow(reader -> Optional.ofNullable(reader.group(subscription.getGroup())))
                 .orElse(null);
-        boolean isIsolated = delivery.messages().size() == 1
-                && access.readNow(
-                        reader -> reader.isIsolated(subscription.getTopic(), subscription.getGroup(), delivery.id()));
         var response = newResponse()
-                .setIsIsolated(isIsolated)
+                .setIsIsolated(delivery.isIsolated())
                 .addAllMessages(MessagingMessages.wire(delivery, access.time()))
                 .setHasOneAttempt(group != null && group.maxAttempts() == 1)
                 .build();

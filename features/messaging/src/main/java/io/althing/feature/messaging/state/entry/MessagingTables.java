@@ -307,7 +307,7 @@ public final class MessagingTables {
     public static final Table<ReplayKey, Empty> REPLAYS = Table.ofKeys(30, "replays", ReplayKey.class)
             .since(FeatureLevel.THIRD)
             .retention(Retention.automatic(
-                    "The dead letter is acknowledged, fails again, or is discarded with its subscription."));
+                    "The replayed message is acknowledged, fails again, or is discarded with its subscription."));
 
     public static final List<Table<?, ?>> ALL = List.of(
             TOPICS,

@@ -56,7 +56,7 @@ public record Replays(Workspace keys, Generation generation) {
                         .isEmpty(keys);
     }
 
-    /// Returns the offset of the dead letter of a message; null if it has none.
+    /// Returns the offset of a message's dead letter; null if it has none.
     public @Nullable Long deadLetterOf(Position position) {
         var original = FailedMessage.Key.of(generation.topic(), generation.group(), position);
         return counterpart(original) instanceof MessageKey letter && position.equals(originalOf(letter.offset()))

@@ -7,7 +7,8 @@ import java.util.List;
 /// @param expiresMillis the steady time at which unacknowledged messages are
 ///     redelivered
 /// @param messages the messages; those of one queue are in the order of that queue
-public record Delivery(long id, long expiresMillis, List<Received> messages) {
+/// @param isIsolated whether the delivery has one message, which had to be delivered alone
+public record Delivery(long id, long expiresMillis, List<Received> messages, boolean isIsolated) {
     public Delivery {
         messages = List.copyOf(messages);
     }
