@@ -9,11 +9,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -33,11 +35,14 @@ final class Driver implements AutoCloseable {
     private final ChildProgram program;
     private final List<URI> members;
     private final List<Relay> relays = new ArrayList<>();
-    private final List<String> lines = new CopyOnWriteArrayList<>();
+    private final Queue<String> lines = new ConcurrentLinkedQueue<>();
     private BlockingQueue<String> responses;
     private Process process;
     private String name = "";
     private boolean isConnected;
+
+    /// The size of the log at the start of the scenario.
+    private long logStartBytes;
 
     Driver(Sdk sdk, ChildProgram program, List<URI> members) throws IOException {
         this.sdk = sdk;
@@ -70,10 +75,11 @@ final class Driver implements AutoCloseable {
         });
     }
 
-    /// Begins a scenario, and forgets the earlier events.
+    /// Begins a scenario, and forgets the earlier events and lines of the log.
     void begin(String scenario) {
         name = sdk + "-" + scenario;
         lines.clear();
+        logStartBytes = sdk.log().toFile().length();
     }
 
     /// Returns the name that this driver uses for keys, topics and all else in the current scenario.
@@ -122,6 +128,11 @@ final class Driver implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(e);
         }
+    }
+
+    /// Returns whether the response to the last command has arrived.
+    boolean hasResponse() {
+        return !responses.isEmpty();
     }
 
     /// Waits for the response to the last command, which must succeed, and returns its result.
@@ -211,6 +222,27 @@ final class Driver implements AutoCloseable {
     /// Waits until this is the latest event of the handle.
     void awaitState(String handle, String event) {
         await("the state " + event, () -> events(handle).reversed().indexOf(event) == 0);
+    }
+
+    /// Returns the lines with this text that the driver has logged in this scenario.
+    List<String> logged(String text) {
+        try (var log = Files.newInputStream(sdk.log())) {
+            log.skipNBytes(logStartBytes);
+            return new String(log.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> line.contains(text))
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    void awaitLog(String text) {
+        await("the log has '" + text + "'", () -> !logged(text).isEmpty());
+    }
+
+    boolean isAlive() {
+        return process.isAlive();
     }
 
     static void await(String what, BooleanSupplier condition) {

@@ -30,12 +30,12 @@ final class Drivers implements AutoCloseable {
         void run(Driver driver) throws Exception;
     }
 
-    /// Starts the drivers. Their logs are the files `target/driver-SDK.log`.
+    /// Starts the drivers. Each writes to the [log][Sdk#log()] of its SDK.
     Drivers(List<URI> members) throws IOException {
         // Find all programs first, so that a skipped test leaves no process behind.
         var programs = new EnumMap<Sdk, ChildProgram>(Sdk.class);
         for (Sdk sdk : Sdk.selected()) {
-            Path log = Files.writeString(Path.of("target", "driver-" + sdk + ".log"), "");
+            Path log = Files.writeString(sdk.log(), "");
             logs.add(log);
             programs.put(sdk, sdk.driver().errorsTo(log));
         }

@@ -33,6 +33,7 @@ import io.althing.client.watch.Watch;
 import io.althing.client.watch.WatchEvent;
 import io.althing.client.watch.WatchListener;
 import java.io.BufferedReader;
+import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -56,25 +57,37 @@ final class JavaDriver {
 
     private final Map<String, AutoCloseable> handles = new HashMap<>();
     private final Semaphore proceed = new Semaphore(0);
-    private Althing althing;
+    private volatile Althing althing;
     private Duration ttl;
 
-    public static void main(String[] arguments) {
+    public static void main(String[] arguments) throws IOException {
         var driver = new JavaDriver();
-        new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))
-                .lines()
-                .forEach(line -> {
-                    try {
-                        System.out.println("ok " + driver.execute(line.split(" ", -1)));
-                    } catch (Exception e) {
-                        String kind = e instanceof UnknownOutcomeException ? "unknown" : "failed";
-                        System.out.println("error " + kind + " " + e.toString().replace('\n', ' '));
-                    }
-                });
-        System.exit(0);
+        Runtime.getRuntime().addShutdownHook(new Thread(driver::close));
+        var input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+        for (String line = input.readLine(); line != null; line = input.readLine()) {
+            if (line.startsWith("exit ")) {
+                System.out.println("ok");
+                if (line.equals("exit halt")) {
+                    Runtime.getRuntime().halt(0);
+                }
+                return;
+            }
+            try {
+                System.out.println("ok " + driver.execute(line.split(" ", -1)));
+            } catch (Exception e) {
+                String kind = e instanceof UnknownOutcomeException ? "unknown" : "failed";
+                System.out.println("error " + kind + " " + e.toString().replace('\n', ' '));
+            }
+        }
     }
 
-    private static void event(String handle, Object... words) {
+    private void close() {
+        if (althing != null) {
+            althing.close();
+        }
+    }
+
+    static void event(String handle, Object... words) {
         System.out.println("event " + handle + " " + join(Stream.of(words)));
     }
 
@@ -84,6 +97,9 @@ final class JavaDriver {
 
     private Object execute(String[] words) throws Exception {
         return switch (words[0]) {
+            case "callbacks" -> JavaScripts.CALLBACKS;
+            case "endings" -> JavaScripts.ENDINGS;
+            case "exits" -> "halt return";
             case "put" -> althing.kv().put(words[1], words[2]).await().revision();
             case "get" ->
                 althing.kv()
@@ -136,7 +152,7 @@ final class JavaDriver {
     private void executeWithoutResult(String[] words) throws Exception {
         switch (words[0]) {
             case "connect" -> connect(words);
-            case "close" -> althing.close();
+            case "close" -> close();
             case "stop" -> handles.remove(words[1]).close();
             case "proceed" -> proceed.release();
             case "delete" -> althing.kv().delete(words[1]).await();
@@ -187,6 +203,10 @@ final class JavaDriver {
                         ConsumerOptions.of(words[3]).concurrency(1).processingTime(ttl),
                         TransactOptions.defaults().withTimeout(Duration.ofMinutes(1)),
                         (message, step) -> process(handle, message, step));
+            case "script" ->
+                new JavaScripts(althing, handle, words[3], Path.of(words[5]))
+                        .start(words[2], Integer.parseInt(words[4]), ttl);
+            case "sell" -> althing.process(words[2], words[2], (order, step) -> sell(handle, order, step));
             case "participate" -> {
                 CallHandler work = words.length > 3 ? inDatabase(URI.create(words[3])) : JavaDriver::reply;
                 yield althing.transactions().participate(words[2], call -> {
@@ -227,7 +247,7 @@ final class JavaDriver {
         return Long.toString(grant.token());
     }
 
-    private static long add(KeyTransaction tx, String key, long amount) {
+    static long add(KeyTransaction tx, String key, long amount) {
         long sum = amount
                 + tx.get(key).map(each -> Long.parseLong(each.value().utf8())).orElse(0L);
         tx.put(key, Long.toString(sum));
@@ -255,6 +275,14 @@ final class JavaDriver {
             event(handle, "holding", message.text());
             proceed.acquire();
         }
+    }
+
+    private static void sell(String handle, ReceivedMessage order, KeyTransaction step) {
+        event(handle, "run");
+        String topic = order.topic();
+        add(step, topic + "/sold", 1);
+        step.publish(topic + "-out", NewMessage.of(order.text()));
+        step.start(saga(topic + "-" + order.text(), topic + "-worker", "ship"), SAGAS);
     }
 
     private static Reply reply(Call call) {

@@ -11,6 +11,7 @@ import io.althing.client.error.NotFoundException;
 import io.althing.client.kv.Get;
 import io.althing.client.kv.KeyValue;
 import io.althing.client.messaging.GroupSettings;
+import io.althing.client.messaging.NewMessage;
 import io.althing.client.messaging.ReceivedMessage;
 import io.althing.client.messaging.TopicSettings;
 import java.time.Duration;
@@ -27,6 +28,28 @@ record Operator(Althing althing) {
                 .await();
     }
 
+    /// Creates a consumer group and a topic with this name. The topic has these scripts, in order.
+    void createQueue(String name, int attemptsMax, List<Script> scripts) {
+        var admin = althing.messagingAdmin();
+        admin.create(TopicSettings.of(name).queues(1)).await();
+        Duration delay = Duration.ofMillis(10);
+        admin.create(GroupSettings.of(name).maxAttempts(attemptsMax).delays(delay, delay))
+                .await();
+        publish(name, scripts);
+    }
+
+    /// Publishes the texts of these objects in one request.
+    void publish(String topic, List<?> texts) {
+        NewMessage[] messages =
+                texts.stream().map(each -> NewMessage.of(each.toString())).toArray(NewMessage[]::new);
+        althing.topic(topic).publish(messages).await();
+    }
+
+    List<String> deadLetters(String group) {
+        boolean hasAny = althing.messagingAdmin().group(group).await().deadLetters() > 0;
+        return hasAny ? messages(group + ".dead-letters") : List.of();
+    }
+
     List<String> messages(String topic) {
         return althing.topic(topic).fetch(0, 0, 1_000, 0, Duration.ZERO).await().stream()
                 .map(ReceivedMessage::text)
@@ -35,7 +58,7 @@ record Operator(Althing althing) {
 
     boolean isConsumed(String group) {
         return althing.messagingAdmin().group(group).await().topics().stream()
-                .allMatch(each -> each.waiting() + each.delivered() + each.retries() == 0);
+                .allMatch(each -> each.waiting() + each.delivered() + each.retries() + each.blocked() == 0);
     }
 
     String value(String key) {
@@ -83,6 +106,10 @@ record Operator(Althing althing) {
         } catch (NotFoundException _) {
             return false;
         }
+    }
+
+    boolean isCommitted(String saga) {
+        return althing.transactions().describe(saga).await().isCommitted();
     }
 
     boolean isProcessed(String topic, String text) {

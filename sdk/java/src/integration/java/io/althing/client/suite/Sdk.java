@@ -43,6 +43,11 @@ enum Sdk {
         };
     }
 
+    /// Returns the file that receives the driver's standard error.
+    Path log() {
+        return Path.of("target", "driver-" + this + ".log");
+    }
+
     private static ChildProgram go() throws IOException {
         ForeignPrograms.find("go");
         Path program = Path.of("../../target/foreign/go/althing-go-driver")

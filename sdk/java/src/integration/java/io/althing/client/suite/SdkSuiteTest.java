@@ -1,6 +1,7 @@
 package io.althing.client.suite;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import io.althing.client.Althing;
 import io.althing.client.admin.ResourceKind;
@@ -48,6 +49,8 @@ class SdkSuiteTest {
     private static final int TIMEOUT_SECONDS = 60;
     private static final int TTL_SECONDS = 90;
     private static final Duration WRITE_PAUSE = Duration.ofMillis(500);
+    private static final String OUTAGE = "cannot reach the cluster";
+    private static final String RECOVERY = "has reached the cluster again";
 
     @TempDir
     static Path folder;
@@ -111,6 +114,36 @@ class SdkSuiteTest {
                 assertThat(driver.attempt("put @ 1")).startsWith("error failed");
             });
             assertThat(operator.version(driver.name())).isZero();
+        });
+    }
+
+    @Test
+    void aClientReportsEachOutageOnceWithItsCauseAndThenItsRecovery() {
+        Path stranger = TestAuthority.in(folder.resolve("strangers"), "strangers").certificate();
+        String options = cluster.options(1, TTL_SECONDS);
+        drivers.each(driver -> {
+            operator.createTopic(driver.name());
+            driver.call("consume @ @ @");
+            driver.steerTo(cluster.primary.leader());
+            assertThat(driver.logged(OUTAGE)).as("while one member responds").isEmpty();
+
+            driver.disconnect();
+            driver.whileCutOff(() -> {
+                reconnect(driver, options);
+                driver.call("consume @ @ @");
+                driver.awaitLog(OUTAGE);
+                assertThat(driver.attempt("get @")).startsWith("error");
+            });
+            operator.publish(driver.name(), List.of("later"));
+            driver.awaitEvent("@", "message later 1");
+            driver.awaitLog(RECOVERY);
+            assertThat(driver.logged(OUTAGE)).singleElement(STRING).containsIgnoringCase("refused");
+            assertThat(driver.logged(RECOVERY)).hasSize(1);
+
+            reconnect(driver, options.replaceAll("ca=\\S+", "ca=" + stranger));
+            driver.call("consume @ @ @");
+            Driver.await("the second report", () -> driver.logged(OUTAGE).size() == 2);
+            assertThat(driver.logged(OUTAGE).getLast()).containsPattern("(?i)certific|handshake");
         });
     }
 
