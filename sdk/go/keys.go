@@ -44,7 +44,7 @@ func (c *Client) Scan(ctx context.Context, prefix string) (snapshot Snapshot, er
 
 // Put writes a key, and returns the revision. It fails with [ErrLockLost] unless all given locks are still held.
 func (c *Client) Put(ctx context.Context, key string, value []byte, held ...*Lock) (int64, error) {
-	return c.transact(ctx, c.options.Timeout, func(tx *Tx) error {
+	return c.transact(ctx, c.options.Timeout, nil, func(tx *Tx) error {
 		tx.RequireHeld(held...)
 		tx.Put(key, value)
 		return nil
@@ -53,7 +53,7 @@ func (c *Client) Put(ctx context.Context, key string, value []byte, held ...*Loc
 
 // Delete deletes a key, and returns the revision. It fails with [ErrLockLost] unless all given locks are still held.
 func (c *Client) Delete(ctx context.Context, key string, held ...*Lock) (int64, error) {
-	return c.transact(ctx, c.options.Timeout, func(tx *Tx) error {
+	return c.transact(ctx, c.options.Timeout, nil, func(tx *Tx) error {
 		tx.RequireHeld(held...)
 		tx.Delete(key)
 		return nil

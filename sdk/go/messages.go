@@ -77,10 +77,10 @@ type StepHandler func(context.Context, Message, *Tx) error
 // takes effect exactly once. The handler itself can run several times, so it should have no other effects.
 func (c *Client) Process(ctx context.Context, from Subscription, handler StepHandler) error {
 	// A run that begins in the first half of the processing time still ends within it.
-	limit := from.processingTime() / 2
+	limit, hot := from.processingTime()/2, newHotKeys(from.processingTime())
 	step := func(ctx context.Context, message Message) error {
 		acknowledgement := &pb.Acknowledgement{Topic: from.Topic, Group: from.Group, Handles: []string{message.handle}}
-		_, err := c.transact(ctx, limit, func(tx *Tx) error {
+		_, err := c.transact(ctx, limit, hot, func(tx *Tx) error {
 			tx.request.Acknowledge = []*pb.Acknowledgement{acknowledgement}
 			return handler(ctx, message, tx)
 		})

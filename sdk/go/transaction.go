@@ -19,6 +19,8 @@ const (
 	// The cluster rejects a deadline that is more than two minutes away.
 	transactionTimeMax = 100 * time.Second
 	stepFeatureLevel   = 2
+	// rereadKeysMax says how many keys an attempt reads again, so that it can continue at a newer snapshot.
+	rereadKeysMax = 16
 )
 
 // Tx is one attempt of a serializable transaction. Its reads see one snapshot and its own writes, and its changes
@@ -36,6 +38,9 @@ type Tx struct {
 	// writes has nil for a deletion.
 	writes       map[string][]byte
 	featureLevel int32
+	turn         turn
+	// contended has the keys for whose locks each further attempt waits before it begins.
+	contended map[string]bool
 	// failure prevents the commit, even if the application has ignored it.
 	failure error
 }
@@ -43,28 +48,91 @@ type Tx struct {
 // Transact runs body, and commits its changes atomically. After a conflict, body runs again, until the client's
 // timeout. If body returns an error, nothing changes.
 func (c *Client) Transact(ctx context.Context, body func(*Tx) error) error {
-	_, err := c.transact(ctx, c.options.Timeout, body)
+	_, err := c.transact(ctx, c.options.Timeout, nil, body)
 	return err
 }
 
-// transact repeats body after conflicts, for up to limit.
-func (c *Client) transact(ctx context.Context, limit time.Duration, body func(*Tx) error) (revision int64, err error) {
-	deadline := time.Now().Add(limit)
+// transact repeats body after conflicts, for up to limit. The steps of one consumer share hot; otherwise it is nil.
+func (c *Client) transact(ctx context.Context, limit time.Duration, hot *hotKeys, body func(*Tx) error) (int64, error) {
+	deadline, contended := time.Now().Add(limit), map[string]bool{}
+	if hot == nil {
+		hot = newHotKeys(limit)
+	}
 	for failures := 0; ; failures++ {
 		tx := &Tx{client: c, ctx: ctx, deadline: deadline, reads: map[string]int64{}, writes: map[string][]byte{}}
-		if err = body(tx); err == nil {
-			revision, err = tx.commit()
-			tx.failure = err
-		}
+		tx.turn, tx.contended = turn{client: c, hot: hot, began: time.Now()}, contended
+		revision, err := tx.run(body)
 		repeatable := hasReason(tx.failure, "CONFLICT", "ENDED", "TIMED_OUT") || errors.Is(tx.failure, ErrCompacted)
 		if !repeatable || errors.Is(tx.failure, ErrUnknownOutcome) {
 			return revision, err
+		}
+		// Only a written key can be contended, because its lock needs the permission to write it.
+		for key := range tx.writes {
+			if isConflictOn(tx.failure, key) {
+				contended[key] = true
+				hot.add(key)
+			}
 		}
 		backOff(ctx, failures)
 		if ctx.Err() != nil || time.Now().After(deadline) {
 			return 0, errors.Join(err, context.Cause(ctx))
 		}
 	}
+}
+
+// run runs and commits one attempt. It releases the attempt's locks, also if body panics.
+func (tx *Tx) run(body func(*Tx) error) (revision int64, err error) {
+	defer func() { tx.turn.end(tx.ctx, revision > 0) }()
+	// The order avoids deadlocks.
+	for _, key := range slices.Sorted(maps.Keys(tx.contended)) {
+		if err := tx.queueFor(key); err != nil {
+			return 0, err
+		}
+	}
+	if err := body(tx); err != nil {
+		return 0, err
+	}
+	revision, tx.failure = tx.commit()
+	return revision, tx.failure
+}
+
+func (tx *Tx) queueIfHot(key string) error {
+	_, isRead := tx.reads[key]
+	canContinue := tx.failure == nil && len(tx.request.Ranges) == 0 && len(tx.reads) <= rereadKeysMax
+	if canContinue && !isRead && !tx.turn.held[key] && tx.turn.hot.contains(key) {
+		return tx.queueFor(key)
+	}
+	return nil
+}
+
+// queueFor waits for a lock, and continues at a newer snapshot if the keys read so far are unchanged there.
+func (tx *Tx) queueFor(key string) error {
+	tx.contended[key] = true
+	snapshot, err := tx.turn.acquire(tx.ctx, key, tx.deadline)
+	if err != nil {
+		tx.failure = err
+		return err
+	}
+	tx.request.Snapshot = snapshot
+	for known, revision := range tx.reads {
+		page, err := tx.read([]byte(known), nil)
+		if err != nil {
+			return err
+		}
+		if revisionIn(page) != revision {
+			tx.failure = conflict("another write has changed the key '%s'", known)
+			return tx.failure
+		}
+	}
+	return nil
+}
+
+// revisionIn returns the revision of the key that was read, or 0 if it does not exist.
+func revisionIn(page *pb.ReadKeysResponse) int64 {
+	if len(page.GetKeys()) == 0 {
+		return 0
+	}
+	return page.Keys[0].Revision
 }
 
 // Get returns the value of a key. The value is nil only if the key does not exist.
@@ -75,12 +143,14 @@ func (tx *Tx) Get(key string) ([]byte, error) {
 	if value, written := tx.writes[key]; written {
 		return bytes.Clone(value), nil
 	}
-	page, err := tx.read([]byte(key), nil)
-	if len(page.GetKeys()) == 0 {
-		tx.reads[key] = 0
+	if err := tx.queueIfHot(key); err != nil {
 		return nil, err
 	}
-	tx.reads[key] = page.Keys[0].Revision
+	page, err := tx.read([]byte(key), nil)
+	tx.reads[key] = revisionIn(page)
+	if len(page.GetKeys()) == 0 {
+		return nil, err
+	}
 	return present(page.Keys[0].Value), nil
 }
 
@@ -144,7 +214,9 @@ func (tx *Tx) read(key, end []byte) (*pb.ReadKeysResponse, error) {
 
 // identify chooses the id, with the cluster's deadline. Doing so late lets the application take as long as it needs.
 func (tx *Tx) identify() {
-	if tx.request.Transaction == nil {
+	if tx.turn.valid() {
+		tx.request.Transaction = tx.turn.id
+	} else {
 		due := time.Since(tx.firstRead) + min(tx.client.options.Timeout, transactionTimeMax)
 		deadline := tx.clusterMillis + due.Milliseconds()
 		tx.request.Transaction = &pb.KeyTransactionId{DeadlineMillis: deadline, Id: rand.Uint64() | 1}
@@ -156,6 +228,11 @@ func (tx *Tx) commit() (int64, error) {
 	isStep := len(request.Acknowledge)+len(request.Held)+len(request.Sagas) > 0
 	if tx.failure != nil || !isStep && len(tx.writes)+len(request.Messages) == 0 {
 		return 0, tx.failure
+	}
+	for _, key := range slices.Sorted(maps.Keys(tx.writes)) {
+		if err := tx.queueIfHot(key); err != nil {
+			return 0, err
+		}
 	}
 	if tx.firstRead.IsZero() {
 		if _, err := tx.read(nil, nil); err != nil {

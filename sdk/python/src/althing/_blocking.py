@@ -16,6 +16,7 @@ from ._messages import Consumer, ConsumerOptions, Message, MessageOptions
 from ._sagas import Call, Saga
 from ._services import Instance
 from ._transport import Options, R
+from ._turns import HotKeys
 
 
 class _Handle(Generic[H]):
@@ -196,9 +197,10 @@ class Client:
 
         The handler itself can run several times for a message, so it should have no other effects.
         """
+        hot = HotKeys(options.get("processing_time"))
 
         def step(message: Message) -> None:
-            self._transact(partial(handler, message), message)
+            self._transact(partial(handler, message), message, hot)
 
         start = partial(Consumer, self._client._transport, topic, group, options=options, commits=True)
         return Worker(run(start_worker(start, step, options.get("concurrency", 1))))
@@ -236,10 +238,12 @@ class Client:
     def __exit__(self, *error: object) -> None:
         self.close()
 
-    def _transact(self, body: Callable[[Transaction], T], message: Message | None) -> T:
-        transaction = Transaction(self._client._transport, message)
+    def _transact(self, body: Callable[[Transaction], T], message: Message | None, hot: HotKeys | None = None) -> T:
+        transaction = Transaction(self._client._transport, message, hot)
         while True:
             try:
+                if transaction._contended:
+                    run(transaction._begin())
                 result = blocking_result(body(transaction))
                 run(transaction._commit())
                 return result
@@ -247,3 +251,6 @@ class Client:
                 if (following := run(transaction._retry())) is None:
                     raise
                 transaction = following
+            except BaseException:
+                run(transaction._abort())
+                raise

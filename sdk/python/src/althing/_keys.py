@@ -13,6 +13,7 @@ from ._messages import Message, MessageOptions, publish_request, to_bytes
 from ._sagas import Saga, begin_request
 from ._stream import Stream
 from ._transport import Effect, Transport, back_off, is_stale_login
+from ._turns import HotKeys, Turn, is_conflict_on
 from .etcd.etcd_pb2 import WatchRequest, WatchResponse
 from .v1 import keys_pb2 as pb
 from .v1.messaging_pb2 import HeldResource
@@ -20,6 +21,8 @@ from .v1.messaging_pb2 import HeldResource
 # The cluster rejects a deadline that is more than two minutes away.
 _ATTEMPT_SECONDS_MAX = 100
 _STEP_FEATURE_LEVEL = 2
+# How many keys an attempt reads again, so that it can continue at a newer snapshot.
+_REREAD_KEYS_MAX = 16
 
 
 @dataclass(frozen=True)
@@ -61,13 +64,18 @@ class Attempt:
     revision = 0
     """The revision of the commit, once it has succeeded. Without changes, it is the revision of the snapshot."""
 
-    def __init__(self, transport: Transport, message: Message | None = None) -> None:
+    def __init__(self, transport: Transport, message: Message | None = None, hot: HotKeys | None = None) -> None:
         self._transport = transport
         self._message = message
         # No further attempt begins after this time.
         self._deadline = time.monotonic() + ((message and message._retry_seconds) or transport.timeout)
         # The cluster's time minus the local monotonic time.
         self._clock_offset_millis = 0.0
+        self._hot = hot or HotKeys(transport.timeout)
+        self._turn = Turn(transport, self._hot)
+        # The keys for whose locks each further attempt waits before it begins.
+        self._contended: set[bytes] = set()
+        self._has_scanned = False
         self._number = 0
         self._request = pb.CommitKeysRequest(acknowledge=[message._acknowledgement] if message else [])
         self._reads: dict[bytes, int] = {}
@@ -111,22 +119,51 @@ class Attempt:
     async def _read(self, key: bytes, end: bytes = b"") -> pb.ReadKeysResponse:
         # Concurrent first reads would take different snapshots.
         async with self._reading:
-            request = pb.ReadKeysRequest(key=key, range_end=end, snapshot=self._request.snapshot)
-            try:
-                page = await self._transport.call("KeyTransactions.Read", request, pb.ReadKeysResponse)
-            except errors.AlthingError as error:
-                # The attempt must not commit, even if the application catches the error.
-                self._failure = error
-                raise
-            if not self._request.snapshot:
-                self._clock_offset_millis = page.time_millis - time.monotonic() * 1000
-                self._request.snapshot = page.snapshot
-                self._feature_level = page.feature_level
-            return page
+            if not end:
+                await self._queue_if_hot(key)
+            return await self._read_page(key, end)
+
+    async def _read_page(self, key: bytes, end: bytes = b"") -> pb.ReadKeysResponse:
+        request = pb.ReadKeysRequest(key=key, range_end=end, snapshot=self._request.snapshot)
+        try:
+            page = await self._transport.call("KeyTransactions.Read", request, pb.ReadKeysResponse)
+        except errors.AlthingError as error:
+            # The attempt must not commit, even if the application catches the error.
+            self._failure = error
+            raise
+        self._clock_offset_millis = page.time_millis - time.monotonic() * 1000
+        self._request.snapshot = page.snapshot
+        self._feature_level = page.feature_level
+        return page
+
+    async def _queue_if_hot(self, key: bytes) -> None:
+        can_continue = not self._has_scanned and len(self._reads) <= _REREAD_KEYS_MAX
+        if can_continue and key in self._hot and key not in self._turn.held and key not in self._reads:
+            await self._queue_for(key)
+
+    async def _queue_for(self, key: bytes) -> None:
+        """Waits for a lock, and continues at a newer snapshot if the keys read so far are unchanged there."""
+        self._contended.add(key)
+        try:
+            self._request.snapshot = await self._turn.acquire(key, self._deadline)
+            for known, revision in self._reads.items():
+                found = (await self._read_page(known)).keys
+                if revision != (found[0].revision if found else 0):
+                    raise errors.ConflictError(f"another write has changed the key '{_text(known)}'", "CONFLICT")
+        except errors.AlthingError as error:
+            self._failure = error
+            raise
+
+    async def _begin(self) -> None:
+        # The order avoids deadlocks.
+        for key in sorted(self._contended):
+            await self._queue_for(key)
 
     def _identify(self) -> None:
         """Chooses the id, with the cluster's deadline. Doing so late lets the application take as long as it needs."""
-        if not self._request.transaction.id:
+        if (holder := self._turn.valid_id()) is not None:
+            self._request.transaction.CopyFrom(holder)
+        else:
             deadline = time.monotonic() + min(self._transport.timeout, _ATTEMPT_SECONDS_MAX)
             self._request.transaction.deadline_millis = int(deadline * 1000 + self._clock_offset_millis)
             self._request.transaction.id = secrets.randbits(64) | 1
@@ -143,6 +180,7 @@ class Attempt:
 
     async def _scan(self, prefix: str) -> Snapshot:
         self._require_open()
+        self._has_scanned = True
         start, end = _range(prefix)
         found: dict[str, bytes | None] = {}
         next_key = start
@@ -163,8 +201,11 @@ class Attempt:
         is_step = request.acknowledge or request.held or request.sagas
         if not (is_step or self._writes or request.messages):
             self.revision = request.snapshot
+            await self._turn.end(is_committed=False)
             return
-        if not request.snapshot:
+        for key in self._writes:
+            await self._queue_if_hot(to_bytes(key))
+        if not self._clock_offset_millis:
             await self._read(b"")
         if is_step and self._feature_level < _STEP_FEATURE_LEVEL:
             # A member of version 1.0 would ignore these parts, and apply the rest.
@@ -184,6 +225,7 @@ class Attempt:
             self._failure = await self._resolve(error) if uncertain else error
         if self._failure:
             raise self._failure
+        await self._turn.end(is_committed=True)
 
     async def _resolve(self, cause: errors.AlthingError) -> errors.AlthingError | None:
         """Finds out whether the commit has succeeded. If it has not, the cluster blocks its delayed copies."""
@@ -200,14 +242,24 @@ class Attempt:
             return errors.UnavailableError("the commit was not confirmed in time, and was rolled back", "ENDED")
         return errors.UnknownOutcomeError(f"read the keys to find out whether the transaction has committed: {cause}")
 
+    async def _abort(self) -> None:
+        self._over = True
+        await self._turn.end(is_committed=False)
+
     async def _retry(self) -> Self | None:
         """Ends this attempt after a failure. Returns the next attempt, if one can succeed."""
-        self._over = True
+        await self._abort()
         reason = self._failure.reason if self._failure else ""
         if reason not in ("CONFLICT", "ENDED", "TIMED_OUT") and not isinstance(self._failure, errors.CompactedError):
             return None
+        # Only a written key can be contended, because its lock needs the permission to write it.
+        for key in map(to_bytes, self._writes):
+            if self._failure and is_conflict_on(self._failure, key):
+                self._contended.add(key)
+                self._hot.add(key)
         await back_off(self._number)
-        following = type(self)(self._transport, self._message)
+        following = type(self)(self._transport, self._message, self._hot)
+        following._contended = self._contended
         following._deadline, following._number = self._deadline, self._number + 1
         return following if time.monotonic() < self._deadline else None
 

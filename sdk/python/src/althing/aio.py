@@ -15,6 +15,7 @@ from ._messages import Consumer, ConsumerOptions, Message, MessageOptions, Produ
 from ._sagas import Call, Participant, Saga
 from ._services import Instance, Registration, Service
 from ._transport import ATTEMPT_SECONDS, Effect, Options, R, Transport
+from ._turns import HotKeys
 from ._worker import Worker
 from .v1 import coordination_pb2 as coordination
 from .v1.transactions_pb2 import TransactionChangeResponse
@@ -127,9 +128,10 @@ class Client:
         **options: Unpack[ConsumerOptions],
     ) -> Worker:
         """Commits the handler's transaction with the acknowledgement, so that it takes effect exactly once."""
+        hot = HotKeys(options.get("processing_time"))
 
         async def step(message: Message) -> None:
-            await self._transact(lambda transaction: handler(message, transaction), message)
+            await self._transact(lambda transaction: handler(message, transaction), message, hot)
 
         return Consumer(self._transport, topic, group, step, options, commits=True)
 
@@ -183,10 +185,13 @@ class Client:
 
         return (await self.transact(body)).revision
 
-    async def _transact(self, body: Callable[[Transaction], Awaitable[T]], message: Message | None) -> T:
-        transaction = Transaction(self._transport, message)
+    async def _transact(
+        self, body: Callable[[Transaction], Awaitable[T]], message: Message | None, hot: HotKeys | None = None
+    ) -> T:
+        transaction = Transaction(self._transport, message, hot)
         while True:
             try:
+                await transaction._begin()
                 result = await body(transaction)
                 await transaction._commit()
                 return result
@@ -194,3 +199,6 @@ class Client:
                 if (following := await transaction._retry()) is None:
                     raise
                 transaction = following
+            except BaseException:
+                await transaction._abort()
+                raise
