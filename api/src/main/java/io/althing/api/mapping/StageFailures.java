@@ -27,15 +27,6 @@ public final class StageFailures {
         });
     }
 
-    /// Runs a listener of the application, and logs any exception that it throws as a warning.
-    public static void runListener(Runnable listener) {
-        try {
-            listener.run();
-        } catch (RuntimeException failure) {
-            LOG.log(Level.WARNING, "A listener has thrown an exception", failure);
-        }
-    }
-
     /// Passes the failure of the last stage of a chain to `log`.
     @SuppressWarnings("FutureReturnValueIgnored") // The failure of the returned stage has been logged.
     public static void watch(CompletionStage<?> stage, Consumer<Throwable> log) {

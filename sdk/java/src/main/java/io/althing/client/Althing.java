@@ -294,10 +294,13 @@ public final class Althing implements AutoCloseable {
     /// Each message gets a [transaction][#transact] whose commit also acknowledges the message. After
     /// a conflict, the handler runs again. After a lost response, the client finds out the outcome.
     /// If the message has gone to another consumer meanwhile, the commit changes nothing.
+    ///
+    /// Once a key has had a conflict, the steps that use it wait for its lock. A handler may take its
+    /// whole processing time. Conflicts and an unavailable cluster cost the message no attempt.
     public MessageConsumer process(
             String topic, ConsumerOptions consumer, TransactOptions transaction, StepHandler handler) {
         return topics.subscribe(
-                topic, consumer, message -> keyTransactions.process(transaction, message, handler), true);
+                topic, consumer, keyTransactions.steps(transaction, consumer.processingTime(), handler), true);
     }
 
     /// Returns a builder that changes keys, publishes and acknowledges messages, starts sagas and
@@ -434,6 +437,7 @@ public final class Althing implements AutoCloseable {
     @Override
     public void close() {
         if (!rpc.isClosed()) {
+            topics.stop();
             transactions.close();
             topics.close();
             services.close();

@@ -121,7 +121,7 @@ public final class AlthingOptions {
 
     /// Sets the meter that receives a measurement of each request.
     public AlthingOptions meter(CallMeter other) {
-        return with(copy -> copy.meter = other);
+        return with(copy -> copy.meter = new GuardedMeter(other));
     }
 
     /// Sets the options of the client's default session, which holds its locks.

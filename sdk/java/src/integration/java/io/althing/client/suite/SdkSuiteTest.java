@@ -119,7 +119,8 @@ class SdkSuiteTest {
 
     @Test
     void aClientReportsEachOutageOnceWithItsCauseAndThenItsRecovery() {
-        Path stranger = TestAuthority.in(folder.resolve("strangers"), "strangers").certificate();
+        Path stranger =
+                TestAuthority.in(folder.resolve("strangers"), "strangers").certificate();
         String options = cluster.options(1, TTL_SECONDS);
         drivers.each(driver -> {
             operator.createTopic(driver.name());

@@ -14,6 +14,7 @@ import io.althing.client.error.ClientClosedException;
 import io.althing.client.error.NotFoundException;
 import io.althing.client.error.RefusedException;
 import io.althing.client.error.UnavailableException;
+import io.althing.client.log.UserCode;
 import io.althing.client.rpc.Answer;
 import io.althing.client.rpc.ReconnectingStream;
 import io.althing.client.rpc.Rpc;
@@ -60,7 +61,7 @@ public final class ConfigView<T> implements AutoCloseable {
 
     // Only the worker writes the next three fields.
     private volatile @Nullable Current<T> current;
-    private volatile @Nullable Exception refusal;
+    private volatile @Nullable Throwable refusal;
     private volatile boolean isFromSnapshot;
 
     /// The last response of the cluster, accepted or not.
@@ -126,7 +127,7 @@ public final class ConfigView<T> implements AutoCloseable {
         if (now != null) {
             return now.value();
         }
-        Exception why = refusal;
+        Throwable why = refusal;
         if (why != null) {
             throw new RefusedException("the configuration " + name + " cannot be used: " + why.getMessage(), why);
         }
@@ -237,7 +238,8 @@ public final class ConfigView<T> implements AutoCloseable {
             }
             current = new Current<>(wire, file, value);
             return true;
-        } catch (Exception e) {
+        } catch (Throwable thrown) {
+            Throwable e = UserCode.printable(thrown);
             refusal = e;
             LOG.log(
                     System.Logger.Level.ERROR,
@@ -251,7 +253,7 @@ public final class ConfigView<T> implements AutoCloseable {
 
     private void useSnapshot(String why) {
         SnapshotStore.Saved saved = snapshots == null ? null : snapshots.read();
-        Exception before = refusal;
+        Throwable before = refusal;
         if (saved != null && accept(saved.config())) {
             refusal = before;
             isFromSnapshot = true;
@@ -295,7 +297,8 @@ public final class ConfigView<T> implements AutoCloseable {
     private void call(Consumer<ConfigChange<T>> listener, ConfigChange<T> change) {
         try {
             listener.accept(change);
-        } catch (RuntimeException e) {
+        } catch (Throwable thrown) {
+            Throwable e = UserCode.printable(thrown);
             LOG.log(System.Logger.Level.ERROR, "a listener of the configuration " + name + " failed", e);
             reportProblem("a listener failed: " + e);
         }

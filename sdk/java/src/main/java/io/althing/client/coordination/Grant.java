@@ -15,6 +15,7 @@ import io.althing.client.error.AlthingException;
 import io.althing.client.error.NotHeldException;
 import io.althing.client.error.SessionLostException;
 import io.althing.client.kv.Bytes;
+import io.althing.client.log.UserCode;
 import io.althing.client.rpc.Answer;
 import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
@@ -176,7 +177,7 @@ public final class Grant implements AutoCloseable {
     /// listener may block. A forced release is reported within a third of the session's TTL.
     public Grant whenLost(Consumer<? super Loss> listener) {
         StageFailures.logFailure(loss.thenAcceptAsync(
-                reason -> StageFailures.runListener(() -> listener.accept(reason)), rpc.callbacks()));
+                reason -> UserCode.run("a listener of a lost grant", () -> listener.accept(reason)), rpc.callbacks()));
         return this;
     }
 

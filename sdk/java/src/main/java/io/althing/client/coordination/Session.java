@@ -4,6 +4,7 @@ import io.althing.api.v1.CloseSessionRequest;
 import io.althing.api.v1.SessionsGrpc;
 import io.althing.client.error.AlthingException;
 import io.althing.client.lease.Lease;
+import io.althing.client.log.UserCode;
 import io.althing.client.rpc.Answer;
 import io.althing.client.rpc.Rpc;
 import java.time.Duration;
@@ -87,9 +88,13 @@ public final class Session implements AutoCloseable {
     public Runnable onLoss(Runnable listener) {
         lossListeners.add(listener);
         if (isOver.get() && lossListeners.remove(listener)) {
-            rpc.callbacks().execute(listener);
+            notifyOfLoss(listener);
         }
         return () -> lossListeners.remove(listener);
+    }
+
+    private void notifyOfLoss(Runnable listener) {
+        rpc.callbacks().execute(() -> UserCode.run("a listener of a lost session", listener));
     }
 
     /// Marks the session and all its grants as lost, and notifies the listeners.
@@ -99,7 +104,7 @@ public final class Session implements AutoCloseable {
         if (isOver.compareAndSet(false, true)) {
             for (Runnable each : lossListeners) {
                 if (lossListeners.remove(each)) {
-                    rpc.callbacks().execute(each);
+                    notifyOfLoss(each);
                 }
             }
             held.forEach(grant -> grant.lose(Loss.SESSION_LOST));

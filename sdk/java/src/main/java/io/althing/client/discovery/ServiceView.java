@@ -8,6 +8,7 @@ import io.althing.client.error.AlthingException;
 import io.althing.client.error.ClientClosedException;
 import io.althing.client.error.NotFoundException;
 import io.althing.client.error.UnavailableException;
+import io.althing.client.log.UserCode;
 import io.althing.client.rpc.Answer;
 import io.althing.client.rpc.ReconnectingStream;
 import io.althing.client.rpc.Rpc;
@@ -312,11 +313,7 @@ public final class ServiceView implements AutoCloseable {
     private void callListeners() {
         List<ServiceInstance> current = instances();
         for (Consumer<List<ServiceInstance>> listener : listeners) {
-            try {
-                listener.accept(current);
-            } catch (RuntimeException e) {
-                LOG.log(System.Logger.Level.ERROR, "a listener of the service " + service + " failed", e);
-            }
+            UserCode.run("a listener of the service " + service, () -> listener.accept(current));
         }
     }
 

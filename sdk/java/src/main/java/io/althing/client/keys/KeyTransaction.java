@@ -42,6 +42,9 @@ public final class KeyTransaction {
     private static final int BYTES_MAX = 1 << 20;
     private static final int PAGE_KEYS_MAX = 1_000;
 
+    /// How many keys an attempt reads again, so that it can continue at a newer snapshot.
+    private static final int REREAD_KEYS_MAX = 16;
+
     private final TransactionRun run;
     private final BiFunction<String, List<NewMessage>, PublishRequest> messages;
     private final CommitKeysRequest.Builder commit = CommitKeysRequest.newBuilder();
@@ -68,6 +71,7 @@ public final class KeyTransaction {
     /// snapshot.
     private boolean isSnapshotFixed;
 
+    private boolean hasScanned;
     private @Nullable AlthingException failure;
     private boolean isOver;
 
@@ -91,6 +95,7 @@ public final class KeyTransaction {
         }
         Optional<KeyValue> known = seen.get(key);
         if (known == null) {
+            queueIfHot(key);
             known = read(Keys.one(key), 1).getKeysList().stream().findFirst().map(KeyTransaction::pairOf);
             seen.put(key, known);
             isSnapshotFixed |= !run.holds(key);
@@ -142,6 +147,7 @@ public final class KeyTransaction {
         for (Keys rest = keys; rest != null && found.size() < limit; ) {
             ReadKeysResponse page = read(rest, Math.min(limit - found.size(), PAGE_KEYS_MAX));
             isSnapshotFixed = true;
+            hasScanned = true;
             Bytes next = Bytes.of(page.getNextKey());
             Keys part = next.isEmpty() ? rest : Keys.between(rest.from(), next);
             merge(part, page, found);
@@ -314,6 +320,37 @@ public final class KeyTransaction {
         }
     }
 
+    /// Waits for the locks of the keys on which earlier attempts have had conflicts.
+    void begin() {
+        for (Bytes key : run.beginAttempt()) {
+            if (!run.holds(key)) {
+                queueFor(key);
+            }
+        }
+    }
+
+    /// Waits for the lock of a hot key, unless this attempt has read too much to continue afterwards.
+    private void queueIfHot(Bytes key) {
+        if (!hasScanned && seen.size() <= REREAD_KEYS_MAX && run.isHot(key)) {
+            queueFor(key);
+        }
+    }
+
+    /// Waits for a lock, and continues at a snapshot that has the writes of its earlier holders.
+    private void queueFor(Bytes key) {
+        try {
+            snapshot = run.queueFor(key);
+        } catch (AlthingException e) {
+            throw fail(e);
+        }
+        requireSeenUnchanged();
+        consistentSnapshot = snapshot;
+    }
+
+    Set<Bytes> writtenKeys() {
+        return writes.keySet();
+    }
+
     private ReadKeysResponse read(Keys keys, int limit) {
         ReadKeysResponse page = readAt(snapshot, keys, limit);
         snapshot = page.getSnapshot();
@@ -392,6 +429,7 @@ public final class KeyTransaction {
             // A read-only transaction has seen one consistent snapshot, so there is nothing to check.
             return;
         }
+        writes.keySet().stream().filter(key -> !seen.containsKey(key)).forEach(this::queueIfHot);
         if (snapshot == 0) {
             snapshot = read(ReadKeysRequest.newBuilder()).getSnapshot();
         }

@@ -6,8 +6,11 @@ import io.althing.client.error.CompactedException;
 import io.althing.client.error.ConflictException;
 import io.althing.client.error.UnavailableException;
 import io.althing.client.error.UnknownOutcomeException;
+import io.althing.client.messaging.MessageHandler;
 import io.althing.client.messaging.NewMessage;
+import io.althing.client.messaging.NotProcessedException;
 import io.althing.client.messaging.ReceivedMessage;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -36,8 +39,9 @@ public final class KeyTransactions {
         return new KeyTransactions(new OrdinaryKeys(network), network, messages);
     }
 
-    /// Runs the body and commits its writes. After a conflict or a deadlock, this method pauses and
-    /// runs the body again. It blocks until the transaction has ended.
+    /// Runs the body and commits its writes. After a conflict or a deadlock, this method runs the
+    /// body again. If the conflict was on an ordinary key that the body writes, it first waits for
+    /// that key's lock. It blocks until the transaction has ended.
     ///
     /// After [UnknownOutcomeException], [CallInterruptedException] or [ClientClosedException], the
     /// transaction may have committed. After any other exception, nothing was written.
@@ -56,16 +60,22 @@ public final class KeyTransactions {
     /// @throws ClientClosedException if the client is closed during the transaction
     public <T extends @Nullable Object, X extends Exception> T transact(
             TransactOptions options, TransactionBody<T, X> body) throws X {
-        var run = new TransactionRun(options, keyspace, network);
+        return transact(new TransactionRun(options, keyspace, network, options.timeout(), null), body);
+    }
+
+    private <T extends @Nullable Object, X extends Exception> T transact(TransactionRun run, TransactionBody<T, X> body)
+            throws X {
         boolean isReachable = true;
         try {
             for (int attempt = 1; ; attempt++) {
                 var transaction = new KeyTransaction(run, messages);
                 AlthingException failure;
                 try {
+                    transaction.begin();
                     T result = body.run(transaction);
                     failure = transaction.end();
                     failure = failure == null ? commit(transaction) : failure;
+                    run.endAttempt(failure, transaction.writtenKeys());
                     if (failure == null) {
                         return result;
                     }
@@ -73,6 +83,7 @@ public final class KeyTransactions {
                     // The body may have wrapped a conflict in its own exception, so check the failure that the
                     // transaction recorded.
                     failure = transaction.end();
+                    run.endAttempt(failure, transaction.writtenKeys());
                     if (failure == null || !run.isRepeatable(failure)) {
                         isReachable = !(failure instanceof UnavailableException);
                         throw e;
@@ -89,7 +100,30 @@ public final class KeyTransactions {
     /// Runs a handler in a transaction that also acknowledges the message. Its errors are those of
     /// [#transact] and [KeyTransaction#acknowledge]. Applications use `Althing.process` instead.
     public void process(TransactOptions options, ReceivedMessage message, StepHandler handler) throws Exception {
-        transact(options, step -> {
+        process(stepRun(options, options.timeout(), new HotKeys(options.timeout())), message, handler);
+    }
+
+    /// Returns the message handler for one consumer of `Althing.process`. It repeats a step and waits
+    /// for locks during the first half of the processing time, so that the last run can end in time.
+    public MessageHandler steps(TransactOptions options, Duration processingTime, StepHandler handler) {
+        var hot = new HotKeys(processingTime);
+        return message -> {
+            TransactionRun run = stepRun(options, processingTime.dividedBy(2), hot);
+            try {
+                process(run, message, handler);
+            } catch (Exception e) {
+                AlthingException failure = run.lastFailure;
+                throw failure != null && KeyFailures.isTransient(failure) ? new NotProcessedException(e) : e;
+            }
+        };
+    }
+
+    private TransactionRun stepRun(TransactOptions options, Duration limit, HotKeys hot) {
+        return new TransactionRun(options, keyspace, network, limit, hot);
+    }
+
+    private void process(TransactionRun run, ReceivedMessage message, StepHandler handler) throws Exception {
+        transact(run, step -> {
             step.acknowledge(message);
             handler.handle(message, step);
             return true;
@@ -118,8 +152,8 @@ public final class KeyTransactions {
             throw failure instanceof CompactedException
                     ? new CompactedException(text, 0, failure)
                     : new ConflictException(
-                            text + ". Try again later; for keys that many clients write, use the pessimistic"
-                                    + " mode and lock them in one order",
+                            text + ". Try again later. 'ctl key-transactions' shows who holds locks, and which keys"
+                                    + " have conflicts",
                             failure);
         }
         if (KeyFailures.has(failure, "DEADLOCK") || KeyFailures.has(failure, "ENDED")) {

@@ -5,7 +5,8 @@ import java.time.Duration;
 /// The options of a transaction over keys. Immutable.
 ///
 /// @param timeout the time limit for all attempts together, at most 2 minutes. If the client
-///     crashes, its locks remain until this time is up.
+///     crashes, its locks remain until this time is up. The steps of `Althing.process` are limited by
+///     their processing time instead.
 /// @param attemptsMax the maximum number of attempts; at least 1
 /// @param label a description that operators see while the transaction holds or waits for locks; at
 ///     most 100 characters

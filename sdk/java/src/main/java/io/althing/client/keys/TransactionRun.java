@@ -8,18 +8,37 @@ import io.althing.api.v1.LockKeyResponse;
 import io.althing.api.v1.ReadKeysRequest;
 import io.althing.api.v1.ReadKeysResponse;
 import io.althing.client.error.AlthingException;
+import io.althing.client.error.RefusedException;
 import io.althing.client.kv.Bytes;
+import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// What the attempts of one transaction share: the deadline, and the locks. A transaction keeps its
 /// locks after a conflict, so that its next attempt need not queue again.
+///
+/// An optimistic transaction begins without locks. After a conflict on a key that it writes, the key
+/// is *contended*, and each further attempt first waits for the key's lock.
+///
+/// A *step* is a transaction that acknowledges a message. Its time limit ends only its waits and
+/// repetitions, and its handler may run for longer. It can change its id at any time, because the
+/// acknowledgement already ensures that at most one of its commits succeeds.
 final class TransactionRun {
     final TransactOptions options;
     final TransactedKeys keyspace;
     final TimeLimit time;
     private final ClusterCalls home;
     private final Set<Bytes> locked = new HashSet<>();
+    private final Set<Bytes> contended = new TreeSet<>();
+
+    /// The hot keys of the consumer if this is a step; otherwise null.
+    private final @Nullable HotKeys hot;
+
     private boolean hasAskedForLocks;
     private long id;
 
@@ -29,11 +48,26 @@ final class TransactionRun {
     /// The cluster's feature level, as the last read has reported it.
     int featureLevel;
 
-    TransactionRun(TransactOptions options, TransactedKeys keyspace, KeysNetwork network) {
+    /// The cluster's time in the last read, minus the local time; empty before the first read.
+    private OptionalLong clockOffsetMillis = OptionalLong.empty();
+
+    private long attemptStartMillis;
+
+    /// The failure that has ended the last attempt; null if the body has thrown its own exception.
+    @Nullable
+    AlthingException lastFailure;
+
+    TransactionRun(
+            TransactOptions options,
+            TransactedKeys keyspace,
+            KeysNetwork network,
+            Duration limit,
+            @Nullable HotKeys hot) {
+        this.hot = hot;
         this.options = options;
         this.keyspace = keyspace;
         this.home = ClusterCalls.home(network);
-        this.time = new TimeLimit(network, options.timeout());
+        this.time = new TimeLimit(network, limit);
         this.id = network.randomId();
     }
 
@@ -41,14 +75,107 @@ final class TransactionRun {
         checkTime();
         ReadKeysResponse page = keyspace.read(request, time);
         featureLevel = page.getFeatureLevel();
+        clockOffsetMillis = OptionalLong.of(page.getTimeMillis() - localMillis());
         if (deadlineMillis == 0) {
-            deadlineMillis = page.getTimeMillis() + Math.max(0, time.leftMillis());
+            deadlineMillis = page.getTimeMillis() + lifetimeMillis();
         }
         return page;
     }
 
+    private long localMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(home.network().nanoTime());
+    }
+
+    /// Returns how long a new id stays valid, and with it the locks.
+    private long lifetimeMillis() {
+        if (hot == null) {
+            return Math.max(0, time.leftMillis());
+        }
+        return Math.max(
+                hot.turnMillis(), options.isPessimistic() ? options.timeout().toMillis() : 0);
+    }
+
     private void checkTime() {
-        time.check("make the transaction shorter, or raise its timeout");
+        if (hot == null) {
+            time.check("make the transaction shorter, or raise its timeout");
+        }
+    }
+
+    /// Gives a step a new deadline, unless it has locks that are still valid.
+    private void extendStep() {
+        if (hot != null && clockOffsetMillis.isPresent()) {
+            long nowMillis = localMillis() + clockOffsetMillis.getAsLong();
+            if (!hasAskedForLocks || nowMillis >= deadlineMillis) {
+                forgetLocks();
+                deadlineMillis = nowMillis + lifetimeMillis();
+            }
+        }
+    }
+
+    private void forgetLocks() {
+        hasAskedForLocks = false;
+        locked.clear();
+    }
+
+    /// Starts an attempt, and returns the keys whose locks it must acquire first. They are sorted,
+    /// which avoids deadlocks.
+    List<Bytes> beginAttempt() {
+        attemptStartMillis = localMillis();
+        return List.copyOf(contended);
+    }
+
+    /// Records how an attempt has ended.
+    ///
+    /// @param failure null after a commit, and if the body has thrown its own exception
+    void endAttempt(@Nullable AlthingException failure, Set<Bytes> written) {
+        lastFailure = failure;
+        reportDuration();
+        boolean mayQueue = !keyspace.isSharded() && !options.isPessimistic() && options.attemptsMax() > 1;
+        if (failure == null || !mayQueue) {
+            return;
+        }
+        // Only a written key can be contended, because its lock needs the permission to write it.
+        for (Bytes key : written) {
+            if (KeyFailures.isConflictOn(failure, key)) {
+                contended.add(key);
+                if (hot != null) {
+                    hot.add(key, home.network().nanoTime());
+                }
+            }
+        }
+    }
+
+    private void reportDuration() {
+        if (hot != null) {
+            hot.stepTook(localMillis() - attemptStartMillis);
+        }
+    }
+
+    /// Returns whether this is a step that should wait for the lock of a key before it uses the key.
+    boolean isHot(Bytes key) {
+        return hot != null && !holds(key) && hot.contains(key, home.network().nanoTime());
+    }
+
+    /// Works like [#lock] for a contended key. A step whose turn ends while it waits queues again.
+    long queueFor(Bytes key) {
+        contended.add(key);
+        while (true) {
+            try {
+                return lock(key);
+            } catch (RefusedException e) {
+                if (KeyFailures.has(e, "TIMED_OUT") && time.leftMillis() <= 0) {
+                    throw KeyFailures.conflict(
+                            "other transactions have held the lock of '" + key + "' until the time limit", e);
+                }
+                if (!KeyFailures.has(e, "TIMED_OUT") || hot == null) {
+                    throw e;
+                }
+                reportDuration();
+                forgetLocks();
+                // The cluster's clock may have jumped.
+                read(ReadKeysRequest.getDefaultInstance());
+            }
+        }
     }
 
     private KeyTransactionId idOf(long number) {
@@ -72,6 +199,7 @@ final class TransactionRun {
     /// Acquires the lock of a key, waiting if necessary. Returns a snapshot that includes the
     /// writes of earlier holders, or 0 if none is known.
     long lock(Bytes key) {
+        extendStep();
         var request = LockKeyRequest.newBuilder()
                 .setTransaction(idOf(id))
                 .setKey(key.toByteString())
@@ -93,6 +221,7 @@ final class TransactionRun {
     /// sharded keys stay until [#release] is called.
     long commit(CommitKeysRequest.Builder request) {
         checkTime();
+        extendStep();
         long number = keyspace.isSharded() ? home.network().randomId() : id;
         long revision = keyspace.commit(request.setTransaction(idOf(number)).build(), time);
         hasAskedForLocks &= keyspace.isSharded();
@@ -121,8 +250,7 @@ final class TransactionRun {
     /// Releases the locks. If that fails, they end at the deadline.
     void release(boolean waits) {
         if (hasAskedForLocks) {
-            hasAskedForLocks = false;
-            locked.clear();
+            forgetLocks();
             var response = home.send(KeyTransactionsGrpc.getRollbackMethod(), idOf(id));
             if (waits) {
                 home.succeeds(response);

@@ -1,6 +1,7 @@
 package io.althing.client.lease;
 
 import io.althing.client.error.AlthingException;
+import io.althing.client.log.UserCode;
 import io.althing.client.rpc.Answer;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -161,7 +162,9 @@ public final class Lease implements AutoCloseable {
             leases.renewals().remove(this);
             LossListener current = listener;
             if (current != null) {
-                leases.rpc().callbacks().execute(() -> current.lost(why));
+                leases.rpc()
+                        .callbacks()
+                        .execute(() -> UserCode.run("a listener of a lost lease", () -> current.lost(why)));
             }
         }
     }

@@ -84,8 +84,8 @@ final class ConsumerWindow<M> {
     /// Records that a handler has returned, and adjusts the prefetch count.
     ///
     /// @param earnsCredit whether the prefetch count may grow. Pass false for a redelivered
-    ///     message: it may have crashed the last consumer, and another crash would cost all
-    ///     prefetched messages an attempt. Also pass false if the group allows only one attempt.
+    ///     message, which may have crashed the last consumer. Also pass false if the group allows
+    ///     only one attempt: below feature level 3, a crash costs all prefetched messages an attempt.
     void finished(long durationNanos, boolean earnsCredit) {
         running--;
         meanNanos = Double.isNaN(meanNanos) ? durationNanos : meanNanos + WEIGHT * (durationNanos - meanNanos);

@@ -2,26 +2,30 @@ package io.althing.client.messaging;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.api.v1.Settlement;
+import io.althing.client.error.AlthingException;
 import io.althing.client.rpc.Rpc;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Passes the messages of a topic to a handler until it is closed. See [Topic#subscribe].
 public final class MessageConsumer implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(MessageConsumer.class.getName());
     private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(30);
-    private static final long DRAIN_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    /// How long a message that the executor has rejected keeps its slot, which limits the retries.
+    private static final long REJECTED_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /// The longest processing time that the cluster accepts.
     private static final Duration EXPIRY_MAX = Duration.ofDays(1);
 
     /// A message with the number of the [connection][MessageStream#connection] on which it arrived.
-    private record Delivered(ReceivedMessage message, long connection) {}
+    private record Delivered(ReceivedMessage message, long connection, boolean isIsolated) {}
 
     private final Rpc rpc;
     private final Topics topics;
@@ -30,8 +34,8 @@ public final class MessageConsumer implements AutoCloseable {
     /// Whether the handler acknowledges each message itself, in a commit.
     private final boolean isCommitting;
 
-    private final Consumer<MessageConsumer> onClose;
     private final MessageStream stream;
+    private volatile @Nullable AlthingException failure;
 
     /// Guards the fields below.
     private final ReentrantLock lock = new ReentrantLock();
@@ -49,17 +53,11 @@ public final class MessageConsumer implements AutoCloseable {
     private boolean isStopping;
 
     MessageConsumer(
-            Topics topics,
-            String topic,
-            ConsumerOptions options,
-            MessageHandler handler,
-            boolean isCommitting,
-            Consumer<MessageConsumer> onClose) {
+            Topics topics, String topic, ConsumerOptions options, MessageHandler handler, boolean isCommitting) {
         this.rpc = topics.rpc();
         this.topics = topics;
         this.handler = handler;
         this.isCommitting = isCommitting;
-        this.onClose = onClose;
         this.window = new ConsumerWindow<>(options.concurrency(), options.processingTime());
         // Add the time that a message may wait locally, so that the handler gets its full processing time.
         Duration expiry = options.processingTime().plusNanos(window.waitNanosMax());
@@ -67,13 +65,20 @@ public final class MessageConsumer implements AutoCloseable {
                 rpc,
                 topic,
                 expiry.compareTo(EXPIRY_MAX) > 0 ? options : options.processingTime(expiry),
-                this::received);
+                this::received,
+                this::groupDeleted);
         stream.request(window.grant());
     }
 
     MessageConsumer start() {
-        stream.start();
+        topics.start(stream, new RunningConsumer(this::stop, this::close));
         return this;
+    }
+
+    private void groupDeleted(AlthingException why) {
+        failure = why;
+        stop();
+        topics.end(stream);
     }
 
     private void received(List<ReceivedMessage> messages) {
@@ -81,7 +86,7 @@ public final class MessageConsumer implements AutoCloseable {
         long nowNanos = System.nanoTime();
         lock.lock();
         try {
-            messages.forEach(message -> window.add(new Delivered(message, connection), nowNanos));
+            messages.forEach(message -> window.add(new Delivered(message, connection, stream.isIsolated()), nowNanos));
             if (isStopping) {
                 giveBackWaiting();
             }
@@ -97,9 +102,7 @@ public final class MessageConsumer implements AutoCloseable {
         Delivered next = next(false);
         try {
             for (; next != null; next = next(true)) {
-                Delivered delivered = next;
-                long queuedNanos = System.nanoTime();
-                rpc.callbacks().execute(() -> process(delivered, queuedNanos));
+                submit(next);
             }
         } finally {
             if (next != null) {
@@ -110,6 +113,18 @@ public final class MessageConsumer implements AutoCloseable {
                     lock.unlock();
                 }
             }
+        }
+    }
+
+    private void submit(Delivered delivered) {
+        long queuedNanos = System.nanoTime();
+        try {
+            rpc.callbacks().execute(() -> process(delivered, queuedNanos));
+        } catch (RejectedExecutionException e) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "the executor has rejected message " + delivered.message() + ", which returns to its group: " + e);
+            rpc.after(REJECTED_PAUSE_NANOS, () -> skip(delivered));
         }
     }
 
@@ -168,52 +183,48 @@ public final class MessageConsumer implements AutoCloseable {
     ///     busy executor counts as a slow handler.
     private void process(Delivered delivered, long queuedNanos) {
         ReceivedMessage message = delivered.message();
-        if (delivered.connection() != stream.connection()) {
-            // The connection was lost, so the cluster will redeliver this message. Processing it now could break
-            // the order.
-            end(message, () -> {
-                window.skipped();
-                stream.giveBack(message, delivered.connection());
-            });
+        // After a lost connection, the cluster redelivers the message. Processing it now could break the order.
+        if (delivered.connection() != stream.connection() || isStopping()) {
+            skip(delivered);
             return;
         }
         long startNanos = System.nanoTime();
-        Throwable failure = null;
+        Settlement result = topics.handle(handler, message);
+        end(delivered, () -> {
+            boolean earnsCredit = message.attempt() <= 1 && !delivered.isIsolated() && !stream.hasOneAttempt();
+            window.finished(System.nanoTime() - queuedNanos, earnsCredit);
+            if (isCommitting && result.equals(MessageStream.ACKNOWLEDGED)) {
+                stream.committed(message, startNanos);
+            } else {
+                stream.settle(message, delivered.connection(), result, startNanos);
+            }
+        });
+    }
+
+    /// Returns a message to the group, although it has got a slot.
+    private void skip(Delivered delivered) {
+        end(delivered, () -> {
+            window.skipped();
+            stream.giveBack(delivered.message(), delivered.connection());
+        });
+    }
+
+    private boolean isStopping() {
+        lock.lock();
         try {
-            handler.handle(message);
-        } catch (InterruptedException e) {
-            failure = e;
-            Thread.currentThread().interrupt();
-        } catch (Exception e) {
-            failure = e;
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "message " + message + " failed at attempt " + message.attempt() + " and is delivered again",
-                    e);
-        } catch (Throwable e) {
-            failure = e;
-            throw e;
+            return isStopping;
         } finally {
-            Settlement result = failure == null ? MessageStream.ACKNOWLEDGED : topics.rejection(failure);
-            end(message, () -> {
-                window.finished(System.nanoTime() - queuedNanos, message.attempt() <= 1 && !stream.hasOneAttempt());
-                if (isCommitting && result.equals(MessageStream.ACKNOWLEDGED)) {
-                    stream.committed(message, startNanos);
-                } else {
-                    stream.settle(message, delivered.connection(), result, startNanos);
-                }
-            });
+            lock.unlock();
         }
     }
 
-    private void end(ReceivedMessage message, Runnable settle) {
+    private void end(Delivered delivered, Runnable settle) {
         lock.lock();
         try {
             settle.run();
             stream.requestSoon(isStopping ? 0 : window.grant(), window.size());
-            if (!message.orderKey().isEmpty() && !window.hasWaiting()) {
-                // Send the acknowledgement now, because the cluster may hold back the next message with the same
-                // order key until it arrives.
+            if (delivered.isIsolated() || (!delivered.message().orderKey().isEmpty() && !window.hasWaiting())) {
+                // Send the settlement now, because the cluster may hold back the next message until it arrives.
                 stream.flush();
             }
             idle.signalAll();
@@ -228,6 +239,24 @@ public final class MessageConsumer implements AutoCloseable {
         return stream.isConnected();
     }
 
+    /// Returns why the consumer has ended by itself, which happens only if its group is deleted. The
+    /// result is empty while the consumer runs, and after [#close] has ended it.
+    public Optional<AlthingException> failure() {
+        return Optional.ofNullable(failure);
+    }
+
+    private void stop() {
+        lock.lock();
+        try {
+            if (!isStopping) {
+                isStopping = true;
+                giveBackWaiting();
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /// Stops the consumer, and returns prefetched messages to the group. Blocks for up to 30 s
     /// until running handlers finish, and then for up to 6 s until messages in transit are
     /// returned. The cluster redelivers any remaining messages to other consumers.
@@ -235,10 +264,9 @@ public final class MessageConsumer implements AutoCloseable {
     public void close() {
         boolean isInterrupted = false;
         long remainingNanos = CLOSE_NANOS;
+        stop();
         lock.lock();
         try {
-            isStopping = true;
-            giveBackWaiting();
             while (window.running() > 0 && remainingNanos > 0 && !isInterrupted) {
                 try {
                     remainingNanos = idle.awaitNanos(remainingNanos);
@@ -250,15 +278,13 @@ public final class MessageConsumer implements AutoCloseable {
             lock.unlock();
         }
         try {
-            // The first round returns the messages in transit. The second waits until the member has received them.
-            for (int round = 0; round < 2 && !isInterrupted; round++) {
-                stream.drain(DRAIN_NANOS);
+            if (!isInterrupted) {
+                stream.drain();
             }
         } catch (InterruptedException e) {
             isInterrupted = true;
         }
-        stream.close();
-        onClose.accept(this);
+        topics.end(stream);
         if (isInterrupted) {
             Thread.currentThread().interrupt();
         }

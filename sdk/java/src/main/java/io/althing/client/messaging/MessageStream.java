@@ -27,6 +27,12 @@ final class MessageStream implements AutoCloseable {
             Settlement.newBuilder().setOutcome(Settlement.Outcome.ACKNOWLEDGED).build();
     private static final Settlement GIVEN_BACK =
             Settlement.newBuilder().setOutcome(Settlement.Outcome.GIVEN_BACK).build();
+
+    /// Returns a message without an attempt, and with a delay, so that it does not come straight back.
+    static final Settlement POSTPONED =
+            GIVEN_BACK.toBuilder().setDelayMillis(200).build();
+
+    private static final long DRAIN_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final long NO_CONNECTION = -1;
 
     /// How long the acknowledgement or rejection of a message is delayed, so that it can be batched
@@ -38,6 +44,7 @@ final class MessageStream implements AutoCloseable {
     private final String topic;
     private final ConsumerOptions options;
     private final Consumer<List<ReceivedMessage>> receiver;
+    private final Consumer<AlthingException> onDeleted;
     private final ReconnectingStream<ConsumeRequest, ConsumeResponse> stream;
 
     /// Guards the fields below, and the sending side of the stream.
@@ -63,6 +70,11 @@ final class MessageStream implements AutoCloseable {
 
     private final Condition confirmed = lock.newCondition();
     private volatile boolean hasOneAttempt;
+    private volatile boolean isIsolated;
+
+    /// Identifies the group, so that a later connection does not join a new group with the same
+    /// name; 0 until the cluster has reported it.
+    private volatile long groupRevision;
 
     @GuardedBy("lock")
     private boolean isClosed;
@@ -83,7 +95,14 @@ final class MessageStream implements AutoCloseable {
     /// Creates a stream that is not started yet.
     ///
     /// @param receiver receives each batch of messages on a network thread, and must not block
-    MessageStream(Rpc rpc, String topic, ConsumerOptions options, Consumer<List<ReceivedMessage>> receiver) {
+    /// @param onDeleted is called on a network thread if the group is deleted, which ends the stream
+    MessageStream(
+            Rpc rpc,
+            String topic,
+            ConsumerOptions options,
+            Consumer<List<ReceivedMessage>> receiver,
+            Consumer<AlthingException> onDeleted) {
+        this.onDeleted = onDeleted;
         this.rpc = rpc;
         this.meter = rpc.meter();
         this.topic = topic;
@@ -152,15 +171,23 @@ final class MessageStream implements AutoCloseable {
         return hasOneAttempt;
     }
 
-    /// Withdraws the credit, and waits until the member has received all settlements and all
-    /// messages in transit have arrived. Returns earlier if the connection ends or `nanos` have
-    /// passed.
-    void drain(long nanos) throws InterruptedException {
+    /// Returns whether the last response with messages was an isolated message. The cluster sends
+    /// nothing more until that message is settled.
+    boolean isIsolated() {
+        return isIsolated;
+    }
+
+    /// Withdraws the credit, and waits until all messages in transit have arrived and the member has
+    /// received all settlements. Returns earlier if the connection ends, or after 6 s.
+    void drain() throws InterruptedException {
         lock.lock();
         try {
-            withdrawCredit();
-            for (long remainingNanos = nanos; unconfirmed > 0 && remainingNanos > 0; ) {
-                remainingNanos = confirmed.awaitNanos(remainingNanos);
+            // The first round gets the messages in transit. The second waits until the member has got them back.
+            for (int round = 0; round < 2; round++) {
+                withdrawCredit();
+                for (long remainingNanos = DRAIN_NANOS; unconfirmed > 0 && remainingNanos > 0; ) {
+                    remainingNanos = confirmed.awaitNanos(remainingNanos);
+                }
             }
         } finally {
             lock.unlock();
@@ -255,6 +282,9 @@ final class MessageStream implements AutoCloseable {
     public void close() {
         lock.lock();
         try {
+            if (isClosed) {
+                return;
+            }
             flush();
             addCredit(-messages, -bytes);
             isClosed = true;
@@ -274,6 +304,7 @@ final class MessageStream implements AutoCloseable {
                 return ConsumeRequest.newBuilder()
                         .setTopic(topic)
                         .setGroup(options.group())
+                        .setGroupRevision(groupRevision)
                         .setFilter(options.filter())
                         .setExpiresAfterMillis(options.processingTime().toMillis())
                         .setMoreMessages((int) Math.min(Integer.MAX_VALUE, messages))
@@ -287,6 +318,9 @@ final class MessageStream implements AutoCloseable {
         @Override
         public void received(ConsumeResponse response) {
             refusedFor("");
+            if (groupRevision == 0) {
+                groupRevision = response.getGroupRevision();
+            }
             List<ReceivedMessage> received = response.getMessagesList().stream()
                     .map(wire -> new ReceivedMessage(topic, options.group(), wire))
                     .toList();
@@ -308,6 +342,7 @@ final class MessageStream implements AutoCloseable {
             }
             if (!received.isEmpty()) {
                 hasOneAttempt = response.getHasOneAttempt();
+                isIsolated = response.getIsIsolated();
                 receiver.accept(received);
             }
         }
@@ -330,6 +365,20 @@ final class MessageStream implements AutoCloseable {
                     isNew ? System.Logger.Level.WARNING : System.Logger.Level.DEBUG,
                     "cannot consume '" + topic + "' as '" + options.group()
                             + "' now, and tries again with longer and longer pauses: " + why.getMessage());
+        }
+
+        @Override
+        public boolean endsFor(String reason, AlthingException why) {
+            if (!reason.equals("GROUP_DELETED")) {
+                return false;
+            }
+            disconnected();
+            LOG.log(
+                    System.Logger.Level.ERROR,
+                    "the consumer of '" + topic + "' has ended, because its group '" + options.group()
+                            + "' was deleted: " + why.getMessage());
+            onDeleted.accept(why);
+            return true;
         }
 
         /// Remembers why the connection was rejected, and returns whether the reason has changed.

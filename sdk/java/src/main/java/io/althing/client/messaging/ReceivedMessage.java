@@ -90,8 +90,8 @@ public final class ReceivedMessage {
         return wire.getPosition().getOffset();
     }
 
-    /// Returns the number of this delivery to the consumer group, starting at 1. Returns 0 if the
-    /// message was read without a group.
+    /// Returns 1 plus the number of failed attempts in the consumer group, or 0 if the message was
+    /// read without a group. Attempt 1 can be a redelivery, for example after a crash.
     public int attempt() {
         return wire.getAttempt();
     }

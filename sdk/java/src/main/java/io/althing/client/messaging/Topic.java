@@ -121,7 +121,7 @@ public final class Topic {
     }
 
     /// Returns the messages of a group as a reactive stream. A message is acknowledged when
-    /// `onNext` has returned.
+    /// `onNext` has returned. If the group is deleted, the stream ends with `onError`.
     public Flow.Publisher<ReceivedMessage> stream(ConsumerOptions options) {
         return new MessagePublisher(topics, name, options);
     }

@@ -12,12 +12,13 @@ import io.althing.api.v1.ReadKeysRequest;
 import io.althing.api.v1.ReadKeysResponse;
 import io.althing.api.v1.Settlement;
 import io.althing.api.v1.TopicMessage;
+import io.althing.client.log.UserCode;
 import io.althing.client.rpc.Answer;
 import io.althing.client.rpc.OrderedCalls;
 import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -27,6 +28,8 @@ import java.util.function.UnaryOperator;
 /// The state that all [Topic] handles of one client share: request numbers, batches of unsent
 /// messages, and open consumers.
 public final class Topics implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(Topics.class.getName());
+
     /// How long a call of `publish` waits at most for others to share a request with.
     private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
@@ -42,7 +45,7 @@ public final class Topics implements AutoCloseable {
     /// Whether a response has shown that the cluster has [StepSupport#FEATURE_LEVEL].
     private volatile boolean hasSteps;
 
-    private final Set<MessageConsumer> consumers = ConcurrentHashMap.newKeySet();
+    private final Map<MessageStream, RunningConsumer> consumers = new ConcurrentHashMap<>();
 
     public Topics(Rpc rpc, String application) {
         this.application = application;
@@ -70,8 +73,33 @@ public final class Topics implements AutoCloseable {
                 .build();
     }
 
+    /// Runs the handler of a message, logs its failure, and returns the settlement for the message.
+    Settlement handle(MessageHandler handler, ReceivedMessage message) {
+        try {
+            handler.handle(message);
+            return MessageStream.ACKNOWLEDGED;
+        } catch (NotProcessedException e) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "the step of message " + message + " has not committed, which costs the message no attempt",
+                    UserCode.printable(e));
+            return MessageStream.POSTPONED;
+        } catch (Throwable e) {
+            Throwable failure = UserCode.printable(e);
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "message " + message + " failed at attempt " + message.attempt()
+                            + ", and is delivered again or becomes a dead letter",
+                    failure);
+            if (e instanceof InterruptedException) {
+                Thread.currentThread().interrupt();
+            }
+            return rejection(failure);
+        }
+    }
+
     /// Returns a rejection with an exception and its causes, because frameworks wrap the real one.
-    Settlement rejection(Throwable failure) {
+    private Settlement rejection(Throwable failure) {
         var error = new StringBuilder(failure.toString());
         for (var cause = failure.getCause(); cause != null && error.length() < ERROR_LENGTH; cause = cause.getCause()) {
             error.append("; caused by ").append(cause);
@@ -176,14 +204,30 @@ public final class Topics implements AutoCloseable {
     /// @param isCommitting whether the handler acknowledges each message itself, in a commit
     public MessageConsumer subscribe(
             String topic, ConsumerOptions options, MessageHandler handler, boolean isCommitting) {
-        MessageConsumer consumer = new MessageConsumer(this, topic, options, handler, isCommitting, consumers::remove);
-        consumers.add(consumer);
-        return consumer.start();
+        return new MessageConsumer(this, topic, options, handler, isCommitting).start();
+    }
+
+    /// Starts the stream of a consumer, which is closed with this client.
+    void start(MessageStream stream, RunningConsumer consumer) {
+        consumers.put(stream, consumer);
+        stream.start();
+    }
+
+    /// Closes the stream of a consumer that has ended.
+    void end(MessageStream stream) {
+        stream.close();
+        consumers.remove(stream);
+    }
+
+    /// Lets all consumers accept no further messages, without waiting for their handlers.
+    public void stop() {
+        consumers.values().forEach(each -> each.stop().run());
     }
 
     /// Closes all consumers.
     @Override
     public void close() {
-        consumers.forEach(MessageConsumer::close);
+        stop();
+        consumers.values().forEach(each -> each.close().run());
     }
 }

@@ -49,9 +49,9 @@ final class UnsentChanges {
         ConsumeRequest.Builder request = ConsumeRequest.newBuilder()
                 .setMoreMessages((int) Math.min(Integer.MAX_VALUE, messages))
                 .setMoreBytes(bytes);
-        settlements
-                .values()
-                .forEach(settlement -> request.addSettle(settlement.setDelayMillis(MessageStream.DELAY_OF_GROUP)));
+        for (Settlement.Builder each : settlements.values()) {
+            request.addSettle(each.getDelayMillis() > 0 ? each : each.setDelayMillis(MessageStream.DELAY_OF_GROUP));
+        }
         return request.build();
     }
 }

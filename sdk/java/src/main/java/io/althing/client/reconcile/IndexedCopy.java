@@ -2,6 +2,7 @@ package io.althing.client.reconcile;
 
 import io.althing.client.kv.Bytes;
 import io.althing.client.kv.KeyValue;
+import io.althing.client.log.UserCode;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -20,7 +21,7 @@ final class IndexedCopy<T> {
     ///
     /// @param value the decoded object; null if the decoder or an index function threw `failure`
     record Entry<T>(
-            long modRevision, @Nullable T value, @Nullable RuntimeException failure) {}
+            long modRevision, @Nullable T value, @Nullable Throwable failure) {}
 
     /// An inverted index from search terms to the keys of the objects that have them.
     static final class Postings<T> {
@@ -82,9 +83,9 @@ final class IndexedCopy<T> {
             T value = Objects.requireNonNull(decoder.apply(stored), "the decoder returned null");
             indexes.forEach(index -> index.add(key, value));
             entry = new Entry<>(stored.modRevision(), value, null);
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             remove(key);
-            entry = new Entry<>(stored.modRevision(), null, e);
+            entry = new Entry<>(stored.modRevision(), null, UserCode.printable(e));
         }
         entries.put(key, entry);
         return entry;

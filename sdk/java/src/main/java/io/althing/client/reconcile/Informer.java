@@ -12,6 +12,7 @@ import io.althing.client.kv.Get;
 import io.althing.client.kv.KeyValue;
 import io.althing.client.kv.Keys;
 import io.althing.client.kv.Kv;
+import io.althing.client.log.UserCode;
 import io.althing.client.rpc.Rpc;
 import io.althing.client.watch.Watch;
 import io.althing.client.watch.WatchEvent;
@@ -153,7 +154,9 @@ public final class Informer<T> implements AutoCloseable {
     /// @return an action that unregisters the listener
     public synchronized Runnable listen(Listener<T> listener) {
         requireRunning();
-        copy.entries().forEach((key, entry) -> listener.onChange(key, Optional.empty(), valueOf(entry)));
+        copy.entries()
+                .forEach((key, entry) ->
+                        notifyListener(listener, each -> each.onChange(key, Optional.empty(), valueOf(entry))));
         listeners.add(listener);
         return () -> listeners.remove(listener);
     }
@@ -291,12 +294,12 @@ public final class Informer<T> implements AutoCloseable {
 
     private void notifyListeners(Consumer<Listener<T>> call) {
         for (Listener<T> listener : listeners) {
-            try {
-                call.accept(listener);
-            } catch (RuntimeException e) {
-                LOG.log(System.Logger.Level.WARNING, "a listener of an informer failed", e);
-            }
+            notifyListener(listener, call);
         }
+    }
+
+    private void notifyListener(Listener<T> listener, Consumer<Listener<T>> call) {
+        UserCode.run("a listener of an informer", () -> call.accept(listener));
     }
 
     private synchronized void end(AlthingException cause) {

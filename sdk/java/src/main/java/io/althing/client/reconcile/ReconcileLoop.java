@@ -5,6 +5,7 @@ import io.althing.client.error.AlthingException;
 import io.althing.client.error.ClientClosedException;
 import io.althing.client.kv.Bytes;
 import io.althing.client.kv.Result;
+import io.althing.client.log.UserCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -181,14 +182,14 @@ public final class ReconcileLoop implements AutoCloseable {
             informers.forEach(informer -> informer.awaitRevision(written));
             reconciler.reconcile(key, new KeyPass(key));
             queue.done(key);
-        } catch (Exception | Error e) {
+        } catch (Throwable e) {
             failures.incrementAndGet();
             int count = queue.failed(key);
             if (Integer.bitCount(count) == 1 && !ended.isDone()) {
                 LOG.log(
                         System.Logger.Level.WARNING,
                         "failure " + count + " in a row to reconcile " + key + "; it is tried again",
-                        e);
+                        UserCode.printable(e));
             }
         }
     }

@@ -4,6 +4,7 @@ import io.althing.api.mapping.StageFailures;
 import io.althing.client.error.AlthingException;
 import io.althing.client.error.CallInterruptedException;
 import io.althing.client.error.ClientClosedException;
+import io.althing.client.log.UserCode;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -126,9 +127,9 @@ public final class Answer<T> {
         StageFailures.logFailure(result.whenCompleteAsync(
                 (value, failure) -> {
                     if (failure == null) {
-                        StageFailures.runListener(() -> then.accept(value));
+                        UserCode.run("a listener of an answer", () -> then.accept(value));
                     } else {
-                        StageFailures.runListener(() -> otherwise.accept(failure(failure)));
+                        UserCode.run("a listener of an answer", () -> otherwise.accept(failure(failure)));
                     }
                 },
                 callbacks));
@@ -185,11 +186,8 @@ public final class Answer<T> {
     /// run on a network thread and must not block. Applications normally use [#onAnswer] instead.
     public void directly(BiConsumer<? super @Nullable T, ? super @Nullable AlthingException> then) {
         StageFailures.logFailure(result.whenComplete((value, failure) -> {
-            if (failure == null) {
-                then.accept(value, null);
-            } else {
-                then.accept(null, failure(failure));
-            }
+            AlthingException known = failure == null ? null : failure(failure);
+            UserCode.run("a listener of an answer", () -> then.accept(value, known));
         }));
     }
 

@@ -1,6 +1,7 @@
 package io.althing.client.rpc;
 
-/// Receives measurements of requests and messages, on network threads: it must neither block nor throw.
+/// Receives measurements of requests and messages, on network threads: it must not block. If it
+/// throws, the failure is logged.
 public interface CallMeter {
     CallMeter NONE = new CallMeter() {
         @Override

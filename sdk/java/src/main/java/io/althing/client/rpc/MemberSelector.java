@@ -1,5 +1,6 @@
 package io.althing.client.rpc;
 
+import io.althing.client.log.OutageLog;
 import io.grpc.ChannelCredentials;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
@@ -57,6 +58,11 @@ final class MemberSelector {
     private final List<MemberChannel> all;
     private final AtomicInteger preferred;
     private final AtomicInteger sought = new AtomicInteger();
+    private final OutageLog outages;
+
+    /// A short-lived client reports its failures to its caller, and a closed client causes them itself.
+    private volatile boolean logsOutages;
+
     private volatile Leader leader = new Leader("", NONE);
 
     /// Completes when the latest search for a better member has succeeded or timed out.
@@ -67,6 +73,8 @@ final class MemberSelector {
                 .map(endpoint -> new MemberChannel(endpoint, channel(endpoint, clientSettings)))
                 .toList();
         this.preferred = new AtomicInteger(ThreadLocalRandom.current().nextInt(all.size()));
+        this.outages = new OutageLog(all.size(), () -> failures().collect(Collectors.joining(", ")));
+        this.logsOutages = !clientSettings.isShortLived();
     }
 
     private static ManagedChannel channel(URI endpoint, ClientSettings clientSettings) {
@@ -190,6 +198,15 @@ final class MemberSelector {
         memberChannel.failed(why);
         int at = all.indexOf(memberChannel);
         preferred.compareAndSet(at, (at + 1) % all.size());
+        if (logsOutages) {
+            outages.failed(at);
+        }
+    }
+
+    /// Records that a member has responded, even if it has refused the request.
+    void answered(MemberChannel memberChannel) {
+        memberChannel.answered();
+        outages.answered();
     }
 
     /// Handles the report of a member that it warms up or stops. The client connects to the other
@@ -252,6 +269,7 @@ final class MemberSelector {
     }
 
     void close() {
+        logsOutages = false;
         all.forEach(memberChannel -> memberChannel.channel().shutdownNow());
         boolean isInterrupted = Thread.interrupted();
         for (MemberChannel memberChannel : all) {

@@ -46,6 +46,13 @@ public final class ReconnectingStream<Q, A> {
 
         /// Called when the cluster has rejected the stream. It is reopened after a pause.
         void refused(AlthingException why);
+
+        /// Called before [#refused] if the cluster has named a reason, such as `GROUP_DELETED`.
+        ///
+        /// @return true to end the stream for good, without a call of [#refused]
+        default boolean endsFor(String reason, AlthingException why) {
+            return false;
+        }
     }
 
     private final Rpc rpc;
@@ -170,6 +177,15 @@ public final class ReconnectingStream<Q, A> {
                         "no member sends changes: " + StatusErrors.describe(status), status.getCause()));
                 rpc.lost(open, status, ReconnectingStream.this::start, PAUSE_MIN_NANOS << doublings);
             } else {
+                if (open != null) {
+                    rpc.answered(open);
+                }
+                refused(refusal, trailers.get(StatusErrors.REASON));
+            }
+        }
+
+        private void refused(AlthingException refusal, @Nullable String reason) {
+            if (reason == null || !receiver.endsFor(reason, refusal)) {
                 receiver.refused(refusal);
                 int refusals = Math.min(refusalsInRow++, REFUSED_DOUBLINGS_MAX);
                 rpc.after(REFUSED_PAUSE_MIN_NANOS << refusals, ReconnectingStream.this::start);

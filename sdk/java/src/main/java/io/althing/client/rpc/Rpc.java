@@ -297,7 +297,7 @@ public final class Rpc {
 
     /// Reports a response on a stream: its member is healthy.
     public void answered(OpenStream<?> stream) {
-        stream.member().answered();
+        shared.memberSelector.answered(stream.member());
     }
 
     /// Returns the exception for a status that ends a stream permanently, or null if the stream may

@@ -1,15 +1,15 @@
 package io.althing.client.rpc;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.althing.client.log.UserCode;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /// Runs tasks one after the other, in order, on an executor that would run them concurrently.
 public final class SequentialExecutor implements Executor {
-    private static final System.Logger LOG = System.getLogger(SequentialExecutor.class.getName());
-
     private final Executor executor;
 
     // This object's monitor guards the two fields below. No code waits or runs tasks while it holds the monitor.
@@ -32,17 +32,26 @@ public final class SequentialExecutor implements Executor {
             }
             isRunning = true;
         }
-        executor.execute(this::run);
+        try {
+            executor.execute(this::run);
+        } catch (RejectedExecutionException e) {
+            // The task stays in the queue, and the next one tries the executor again.
+            synchronized (this) {
+                isRunning = false;
+            }
+            throw e;
+        }
     }
 
     private void run() {
+        boolean isInterrupted = false;
         for (Runnable task = next(); task != null; task = next()) {
-            try {
-                task.run();
-            } catch (RuntimeException e) {
-                // A failing listener must not stop other listeners or later events.
-                LOG.log(System.Logger.Level.ERROR, "a listener failed", e);
-            }
+            UserCode.run("a listener", task);
+            // An interrupt that a listener has left behind must not fail the next one.
+            isInterrupted |= Thread.interrupted();
+        }
+        if (isInterrupted) {
+            Thread.currentThread().interrupt();
         }
     }
 

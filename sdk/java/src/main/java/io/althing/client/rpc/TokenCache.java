@@ -1,6 +1,7 @@
 package io.althing.client.rpc;
 
 import io.althing.api.mapping.StageFailures;
+import io.althing.client.log.UserCode;
 import io.etcd.jetcd.api.AuthenticateRequest;
 import io.etcd.jetcd.api.AuthenticateResponse;
 import io.grpc.Metadata;
@@ -14,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// Caches the authentication token. It is fetched with the first request, and again when a member
 /// rejects it. Requests in the meantime wait for the same fetch.
 final class TokenCache {
+    private static final System.Logger LOG = System.getLogger(TokenCache.class.getName());
+
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
     /// The token for a cluster without authentication.
@@ -70,8 +73,10 @@ final class TokenCache {
         if (bearerToken != null) {
             try {
                 fresh.complete(bearerToken.get().strip());
-            } catch (RuntimeException e) {
-                fresh.completeExceptionally(e);
+            } catch (Throwable e) {
+                Throwable failure = UserCode.printable(e);
+                LOG.log(System.Logger.Level.WARNING, "the supplier of the bearer token failed", failure);
+                fresh.completeExceptionally(failure);
             }
             return;
         }

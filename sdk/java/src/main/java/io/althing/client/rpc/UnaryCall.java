@@ -243,7 +243,7 @@ final class UnaryCall<Q, A, T> {
                 rpc.members().avoid(memberChannel);
             }
             if (status.isOk() && received != null) {
-                memberChannel.answered();
+                rpc.members().answered(memberChannel);
                 String leader = trailers.get(MemberSelector.LEADER);
                 if (leader != null) {
                     rpc.members().leaderIs(leader);
@@ -254,7 +254,7 @@ final class UnaryCall<Q, A, T> {
                 tried.clear();
                 rpc.tokens().renew(token, (fetched, failure) -> sendToNextMember(fetched, failure));
             } else if (StatusErrors.isTryLater(status)) {
-                memberChannel.answered();
+                rpc.members().answered(memberChannel);
                 backOff(status);
             } else if (!isReasoned(status, trailers)) {
                 refused(
@@ -270,7 +270,7 @@ final class UnaryCall<Q, A, T> {
             }
             AlthingException refusal = StatusErrors.reasoned(status, trailers, UnaryCall.this::named);
             if (refusal != null) {
-                memberChannel.answered();
+                rpc.members().answered(memberChannel);
                 fail(refusal);
             }
             return refusal != null;
@@ -283,7 +283,7 @@ final class UnaryCall<Q, A, T> {
             boolean isFinalForReads = retryMode == RetryMode.READ
                     && (status.getCode() == Status.Code.UNKNOWN || StatusErrors.isAnswerTooLarge(status));
             if (!isUnseen && (isFinalForReads || !StatusErrors.isAmbiguous(status))) {
-                memberChannel.answered();
+                rpc.members().answered(memberChannel);
                 AlthingException refusal = StatusErrors.refusal(status, named());
                 fail(StatusErrors.isRefusedBeforeExecution(status) ? afterEarlierAttempts(refusal) : refusal);
                 return;

@@ -7,10 +7,13 @@ import io.althing.api.v1.ParticipateRequest;
 import io.althing.api.v1.ParticipateResponse;
 import io.althing.api.v1.TransactionsGrpc;
 import io.althing.client.error.AlthingException;
+import io.althing.client.log.UserCode;
 import io.althing.client.rpc.ReconnectingStream;
 import io.althing.client.rpc.Rpc;
 import io.althing.client.rpc.ScheduledTask;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -75,18 +78,19 @@ public final class Participant implements AutoCloseable {
         return this;
     }
 
-    /// Executes a call. An exception becomes a reply after which the cluster calls again.
+    /// Executes a call. Whatever the handler throws becomes a reply after which the cluster calls again.
     static Reply execute(CallHandler handler, Call call) {
         try {
-            return handler.handle(call);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return Reply.retry("interrupted");
-        } catch (Exception e) {
+            return Objects.requireNonNull(handler.handle(call), "the handler returned null");
+        } catch (Throwable thrown) {
+            Throwable e = UserCode.printable(thrown);
             LOG.log(
                     System.Logger.Level.WARNING,
                     "call '" + call.action() + "' of transaction '" + call.transaction() + "' failed and is repeated",
                     e);
+            if (e instanceof InterruptedException) {
+                Thread.currentThread().interrupt();
+            }
             String message = e.getMessage();
             return Reply.retry(message == null ? e.getClass().getSimpleName() : message);
         }
@@ -106,7 +110,14 @@ public final class Participant implements AutoCloseable {
         } finally {
             lock.unlock();
         }
-        calls.forEach(wire -> rpc.callbacks().execute(() -> reply(wire, replies)));
+        for (ParticipantCall wire : calls) {
+            try {
+                rpc.callbacks().execute(() -> reply(wire, replies));
+            } catch (RejectedExecutionException e) {
+                LOG.log(System.Logger.Level.WARNING, "the executor has rejected a call of '" + name + "'", e);
+                finish(wire, replies, Reply.retry("the program's executor has rejected the call"));
+            }
+        }
     }
 
     private void reply(ParticipantCall wire, Replies replies) {
@@ -114,14 +125,18 @@ public final class Participant implements AutoCloseable {
         try {
             reply = execute(handler, Call.of(wire));
         } finally {
-            lock.lock();
-            try {
-                running--;
-                replies.add(reply, wire);
-                idle.signalAll();
-            } finally {
-                lock.unlock();
-            }
+            finish(wire, replies, reply);
+        }
+    }
+
+    private void finish(ParticipantCall wire, Replies replies, Reply reply) {
+        lock.lock();
+        try {
+            running--;
+            replies.add(reply, wire);
+            idle.signalAll();
+        } finally {
+            lock.unlock();
         }
     }
 

@@ -162,7 +162,7 @@ final class ImportedConfigs implements ApplicationListener<ApplicationEvent> {
         }
         try {
             running.rebind(changed);
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             source.replace(before);
             running.rebind(changed);
             throw e;

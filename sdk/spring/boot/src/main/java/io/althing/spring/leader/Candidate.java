@@ -7,6 +7,7 @@ import io.althing.client.error.AlthingException;
 import io.althing.client.error.CallInterruptedException;
 import io.althing.client.error.ClientClosedException;
 import io.althing.client.kv.Bytes;
+import io.althing.client.log.UserCode;
 import io.althing.client.rpc.Answer;
 import io.althing.spring.leader.LeadershipLost.Reason;
 import java.time.Duration;
@@ -128,12 +129,8 @@ final class Candidate {
     }
 
     private void publish(Object event) {
-        try {
-            events.accept(event);
-        } catch (RuntimeException e) {
-            // Only log the failure, because a failing listener must not affect the leadership.
-            LOG.log(System.Logger.Level.ERROR, "a listener of " + event + " failed", e);
-        }
+        // A failing listener must not affect the leadership.
+        UserCode.run("a listener of " + event, () -> events.accept(event));
     }
 
     Optional<Leadership> leadership() {
