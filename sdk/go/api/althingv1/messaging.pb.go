@@ -2096,6 +2096,7 @@ type ConsumeRequest struct {
 	MoreMessages       int32                  `protobuf:"varint,5,opt,name=more_messages,json=moreMessages,proto3" json:"more_messages,omitempty"`
 	MoreBytes          int64                  `protobuf:"varint,6,opt,name=more_bytes,json=moreBytes,proto3" json:"more_bytes,omitempty"`
 	Settle             []*Settlement          `protobuf:"bytes,7,rep,name=settle,proto3" json:"settle,omitempty"`
+	GroupRevision      int64                  `protobuf:"varint,8,opt,name=group_revision,json=groupRevision,proto3" json:"group_revision,omitempty"`
 	unknownFields      protoimpl.UnknownFields
 	sizeCache          protoimpl.SizeCache
 }
@@ -2179,11 +2180,20 @@ func (x *ConsumeRequest) GetSettle() []*Settlement {
 	return nil
 }
 
+func (x *ConsumeRequest) GetGroupRevision() int64 {
+	if x != nil {
+		return x.GroupRevision
+	}
+	return 0
+}
+
 type ConsumeResponse struct {
 	state                protoimpl.MessageState `protogen:"open.v1"`
 	Messages             []*ReceivedMessage     `protobuf:"bytes,1,rep,name=messages,proto3" json:"messages,omitempty"`
 	ConfirmedWithdrawals int32                  `protobuf:"varint,2,opt,name=confirmed_withdrawals,json=confirmedWithdrawals,proto3" json:"confirmed_withdrawals,omitempty"`
 	HasOneAttempt        bool                   `protobuf:"varint,3,opt,name=has_one_attempt,json=hasOneAttempt,proto3" json:"has_one_attempt,omitempty"`
+	GroupRevision        int64                  `protobuf:"varint,4,opt,name=group_revision,json=groupRevision,proto3" json:"group_revision,omitempty"`
+	IsIsolated           bool                   `protobuf:"varint,5,opt,name=is_isolated,json=isIsolated,proto3" json:"is_isolated,omitempty"`
 	unknownFields        protoimpl.UnknownFields
 	sizeCache            protoimpl.SizeCache
 }
@@ -2235,6 +2245,20 @@ func (x *ConsumeResponse) GetConfirmedWithdrawals() int32 {
 func (x *ConsumeResponse) GetHasOneAttempt() bool {
 	if x != nil {
 		return x.HasOneAttempt
+	}
+	return false
+}
+
+func (x *ConsumeResponse) GetGroupRevision() int64 {
+	if x != nil {
+		return x.GroupRevision
+	}
+	return 0
+}
+
+func (x *ConsumeResponse) GetIsIsolated() bool {
+	if x != nil {
+		return x.IsIsolated
 	}
 	return false
 }
@@ -3680,7 +3704,7 @@ const file_althing_v1_messaging_proto_rawDesc = "" +
 	"\x0eexpires_millis\x18\x06 \x01(\x03R\rexpiresMillis\x12:\n" +
 	"\afailure\x18\a \x01(\v2\x1b.althing.v1.DeliveryFailureH\x00R\afailure\x88\x01\x01B\n" +
 	"\n" +
-	"\b_failure\"\xfa\x01\n" +
+	"\b_failure\"\xa1\x02\n" +
 	"\x0eConsumeRequest\x12\x14\n" +
 	"\x05topic\x18\x01 \x01(\tR\x05topic\x12\x14\n" +
 	"\x05group\x18\x02 \x01(\tR\x05group\x12\x16\n" +
@@ -3689,11 +3713,15 @@ const file_althing_v1_messaging_proto_rawDesc = "" +
 	"\rmore_messages\x18\x05 \x01(\x05R\fmoreMessages\x12\x1d\n" +
 	"\n" +
 	"more_bytes\x18\x06 \x01(\x03R\tmoreBytes\x12.\n" +
-	"\x06settle\x18\a \x03(\v2\x16.althing.v1.SettlementR\x06settle\"\xa7\x01\n" +
+	"\x06settle\x18\a \x03(\v2\x16.althing.v1.SettlementR\x06settle\x12%\n" +
+	"\x0egroup_revision\x18\b \x01(\x03R\rgroupRevision\"\xef\x01\n" +
 	"\x0fConsumeResponse\x127\n" +
 	"\bmessages\x18\x01 \x03(\v2\x1b.althing.v1.ReceivedMessageR\bmessages\x123\n" +
 	"\x15confirmed_withdrawals\x18\x02 \x01(\x05R\x14confirmedWithdrawals\x12&\n" +
-	"\x0fhas_one_attempt\x18\x03 \x01(\bR\rhasOneAttempt\"\xe4\x01\n" +
+	"\x0fhas_one_attempt\x18\x03 \x01(\bR\rhasOneAttempt\x12%\n" +
+	"\x0egroup_revision\x18\x04 \x01(\x03R\rgroupRevision\x12\x1f\n" +
+	"\vis_isolated\x18\x05 \x01(\bR\n" +
+	"isIsolated\"\xe4\x01\n" +
 	"\vTakeRequest\x12\x14\n" +
 	"\x05topic\x18\x01 \x01(\tR\x05topic\x12\x14\n" +
 	"\x05group\x18\x02 \x01(\tR\x05group\x12\x16\n" +
