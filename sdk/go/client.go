@@ -49,10 +49,14 @@ type Client struct {
 	transport *transport
 	producers producers
 
-	// running ends when Close begins. The transport stays open a little longer, so that locks can be released.
+	// accepting ends when Close begins, which stops the consumers and participants. workers counts them.
+	accepting     context.Context
+	stopAccepting context.CancelCauseFunc
+	workers       sync.WaitGroup
+	// running ends when they have stopped. The transport stays open a little longer, so that locks can be released.
 	running context.Context
 	stop    context.CancelCauseFunc
-	// starting ensures that no goroutine starts after running has ended.
+	// starting ensures that no goroutine starts after its context has ended.
 	starting   sync.Mutex
 	goroutines sync.WaitGroup
 }
@@ -73,6 +77,7 @@ func New(options Options) (*Client, error) {
 	c := &Client{options: options, transport: transport}
 	c.host, _ = os.Hostname() // The name is only shown to operators.
 	c.running, c.stop = context.WithCancelCause(context.Background())
+	c.accepting, c.stopAccepting = context.WithCancelCause(context.Background())
 	return c, nil
 }
 
@@ -82,9 +87,14 @@ func (c *Client) Conn() grpc.ClientConnInterface {
 	return caller{transport: c.transport, effect: unrepeatable}
 }
 
-// Close cancels the contexts of all handlers, releases locks and registrations, and disconnects. It returns when
-// all goroutines of the client have ended, so a handler must not call it.
+// Close stops consumers and participants as the end of their context does, releases locks and registrations, and
+// disconnects. It waits for running handlers, so a handler should call it only in a new goroutine.
 func (c *Client) Close() error {
+	c.starting.Lock()
+	c.stopAccepting(ErrClosed)
+	c.starting.Unlock()
+	// Running handlers may still need their locks.
+	c.workers.Wait()
 	c.starting.Lock()
 	c.stop(ErrClosed)
 	c.starting.Unlock()
@@ -109,6 +119,17 @@ func (c *Client) spawn(work func()) (<-chan struct{}, error) {
 		work()
 	})
 	return done, nil
+}
+
+// addWorker lets Close wait for a consumer or participant, which must call workers.Done.
+func (c *Client) addWorker() error {
+	c.starting.Lock()
+	defer c.starting.Unlock()
+	if c.accepting.Err() != nil {
+		return ErrClosed
+	}
+	c.workers.Add(1)
+	return nil
 }
 
 // reads is for requests whose effect, if any, does not matter to the application.

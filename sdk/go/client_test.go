@@ -20,6 +20,7 @@ import (
 var nowhere = []string{"http://127.0.0.1:1"}
 
 func TestCloseEndsEverythingThatRuns(t *testing.T) {
+	althing.ShortenStops(t)
 	ctx, client := context.Background(), connect(t)
 	createTopics(client, "closing")
 	release(client, "closing", "1")
@@ -44,9 +45,10 @@ func TestCloseEndsEverythingThatRuns(t *testing.T) {
 	for _, last = range client.Watch(ctx, "closing", must(client.Put(ctx, "closing", nil))) {
 		client.Close()
 	}
-	for _, err := range []error{last, <-results, <-results, <-results, context.Cause(handler), lock.Unlock(ctx)} {
+	for _, err := range []error{last, <-results, <-results, <-results, lock.Unlock(ctx)} {
 		is(t, err, althing.ErrClosed)
 	}
+	is(t, handler.Err(), context.Canceled)
 	is(t, errorOf(client.Get(ctx, "closing")), althing.ErrClosed)
 }
 
@@ -196,10 +198,16 @@ func endpoint(t *testing.T) string {
 	return url
 }
 
-// connect returns a client. The test fails if a goroutine outlasts that client.
-func connect(t *testing.T) *althing.Client {
+func connect(t *testing.T) *althing.Client { return connectWith(t, althing.Options{}) }
+
+// connectWith returns a client. The test fails if a goroutine outlasts that client.
+func connectWith(t *testing.T, options althing.Options) *althing.Client {
 	before := runtime.NumGoroutine()
-	client := must(althing.New(althing.Options{Endpoints: append(nowhere, endpoint(t)), Timeout: time.Minute}))
+	if options.Endpoints == nil {
+		options.Endpoints = append(nowhere, endpoint(t))
+	}
+	options.Timeout = time.Minute
+	client := must(althing.New(options))
 	t.Cleanup(func() {
 		client.Close()
 		if !eventually(func() bool { return runtime.NumGoroutine() <= before }) {

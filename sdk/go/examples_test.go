@@ -81,6 +81,7 @@ func fencedLock(ctx context.Context, client *althing.Client) error {
 func followConfiguration(ctx context.Context, client *althing.Client) (int, error) {
 	type Limits struct{ Orders int }
 	config := althing.Config{Application: "shop", Name: "limits.json", Folder: "config-copy"}
+	config.Secret = os.Getenv("CONFIG_SECRET")
 	limits, err := althing.Follow(ctx, client, config, althing.JSON[Limits])
 	if err != nil {
 		return 0, err

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"maps"
 	"os"
@@ -20,6 +21,8 @@ const (
 	// The number of messages already bounds the memory of a consumer.
 	unlimitedBytes = 1 << 62
 	delayOfGroup   = -1
+	// The delay keeps a message that is given back from circling while its conflict or outage lasts.
+	notProcessedDelayMillis = 500
 )
 
 // Message is a message of a topic. All fields are optional.
@@ -30,7 +33,7 @@ type Message struct {
 	OrderKey   string
 	Tag        string
 	Properties map[string]string
-	// Attempt counts the deliveries to the group, starting at 1. Publishing ignores it.
+	// Attempt is 1 plus the failed attempts, so 1 does not prove a first delivery. Publishing ignores it.
 	Attempt int
 
 	handle string
@@ -62,10 +65,12 @@ func (c *Client) Publish(ctx context.Context, topic string, messages ...Message)
 	return err
 }
 
-// Consume passes each message to the handler at least once. After an error, the message is delivered again.
+// Consume passes each message to the handler at least once. After an error, a panic or [runtime.Goexit], the
+// failure is logged, and the message is delivered again.
 //
-// Consume blocks until ctx ends, the client is closed, or the cluster refuses to start the consumer, and returns
-// that cause. When ctx ends, running handlers get 10 s before their context ends too. Consume waits for them.
+// Consume blocks until ctx ends, the client is closed, the group is deleted, or the cluster refuses to start the
+// consumer, and returns that cause. Running handlers then get 10 s before their context ends too, and one more
+// second to return. A message that the stop leaves unfinished loses no attempt.
 func (c *Client) Consume(ctx context.Context, from Subscription, handler func(context.Context, Message) error) error {
 	return (&consumer{Subscription: from, handler: handler}).consume(ctx, c)
 }
@@ -80,13 +85,28 @@ func (c *Client) Process(ctx context.Context, from Subscription, handler StepHan
 	limit, hot := from.processingTime()/2, newHotKeys(from.processingTime())
 	step := func(ctx context.Context, message Message) error {
 		acknowledgement := &pb.Acknowledgement{Topic: from.Topic, Group: from.Group, Handles: []string{message.handle}}
+		var last *Tx
 		_, err := c.transact(ctx, limit, hot, func(tx *Tx) error {
+			last = tx
 			tx.request.Acknowledge = []*pb.Acknowledgement{acknowledgement}
 			return handler(ctx, message, tx)
 		})
+		if err != nil && (last == nil || isFaultOfCluster(last.failure)) {
+			return fmt.Errorf("%w: %w", errNotProcessed, err)
+		}
 		return err
 	}
 	return (&consumer{Subscription: from, handler: step, commits: true}).consume(ctx, c)
+}
+
+// isFaultOfCluster reports whether a conflict or an outage has ended a transaction.
+func isFaultOfCluster(failure error) bool {
+	for _, kind := range []error{ErrCompacted, ErrConflict, ErrUnavailable, ErrUnknownOutcome} {
+		if errors.Is(failure, kind) {
+			return true
+		}
+	}
+	return hasReason(failure, "DEADLOCK", "ENDED", "TIMED_OUT")
 }
 
 // consumer requests one message for each idle handler.
@@ -96,10 +116,14 @@ type consumer struct {
 	handler func(context.Context, Message) error
 	// commits says that a successful handler has acknowledged its message itself.
 	commits bool
+	// idle is the number of handlers without a message. The mutex requesting guards it.
+	idle int
 }
 
 func (c *consumer) consume(ctx context.Context, client *Client) error {
-	concurrency := cmp.Or(c.Concurrency, 1)
+	c.idle = cmp.Or(c.Concurrency, 1)
+	// With this revision, a later connection fails if the group was deleted, and does not create it again.
+	var groupRevision int64
 	c.client, c.method = client, pb.Messaging_Consume_FullMethodName
 	c.withdrawal, c.withdrawn = &pb.ConsumeRequest{MoreMessages: -1}, make(chan struct{})
 	c.first = func() any {
@@ -108,46 +132,69 @@ func (c *consumer) consume(ctx context.Context, client *Client) error {
 			Group:              c.Group,
 			Filter:             c.Filter,
 			ExpiresAfterMillis: c.processingTime().Milliseconds(),
-			MoreMessages:       int32(concurrency),
-			MoreBytes:          unlimitedBytes,
+			GroupRevision:      groupRevision,
+			// A message that had to wait for a handler of an earlier connection could expire without having begun.
+			MoreMessages: int32(c.idle),
+			MoreBytes:    unlimitedBytes,
 		}
 	}
 	c.receive = func(conn *connection, response *pb.ConsumeResponse) error {
+		groupRevision = cmp.Or(groupRevision, response.GroupRevision)
+		c.requesting.Lock()
+		c.idle -= len(response.Messages)
+		c.requesting.Unlock()
 		for _, received := range response.Messages {
-			c.dispatch(func(ctx context.Context) { c.handle(ctx, conn, received) })
+			c.dispatch(func() { c.handle(conn, received) })
 		}
 		if response.ConfirmedWithdrawals > 0 {
 			close(c.withdrawn)
 		}
 		return nil
 	}
-	return c.serve(ctx, concurrency)
+	return c.serve(ctx, c.idle)
 }
 
-func (c *consumer) handle(ctx context.Context, conn *connection, received *pb.ReceivedMessage) {
+func (c *consumer) handle(conn *connection, received *pb.ReceivedMessage) {
 	options := &c.client.options
-	outcome := pb.Settlement_ACKNOWLEDGED
-	settlement := &pb.Settlement{Handles: []string{received.Handle}, Outcome: &outcome, DelayMillis: delayOfGroup}
+	err := errNotProcessed
 	// After the end of its connection, the message goes to another consumer. Handling it could break the order.
-	if conn.open.Err() != nil || c.wanted.Err() != nil {
+	if conn.open.Err() == nil {
+		overdue := time.AfterFunc(c.processingTime(), c.warnOverdue)
+		_, err = c.call(func(ctx context.Context) ([]byte, error) { return nil, c.handler(ctx, messageOf(received)) })
+		overdue.Stop()
+	}
+	outcome := pb.Settlement_ACKNOWLEDGED
+	settlement := &pb.Settlement{Handles: []string{received.Handle}, Outcome: &outcome}
+	switch {
+	case err == nil:
+	case err == errNotProcessed:
 		outcome = pb.Settlement_GIVEN_BACK
-	} else if err := c.handler(ctx, messageOf(received)); err != nil {
+	case errors.Is(err, errNotProcessed):
+		options.Logger.Warn("a message is given back", "topic", c.Topic, "error", err)
+		outcome, settlement.DelayMillis = pb.Settlement_GIVEN_BACK, notProcessedDelayMillis
+	default:
 		options.Logger.Warn("a message has failed", "topic", c.Topic, "attempt", received.Attempt, "error", err)
-		outcome = pb.Settlement_REJECTED
-		settlement.Error = describe(err)
+		outcome, settlement.DelayMillis, settlement.Error = pb.Settlement_REJECTED, delayOfGroup, describe(err)
 		settlement.Consumer = fmt.Sprintf("%s on %s, pid %d", options.Application, c.client.host, os.Getpid())
 	}
-	if !c.commits || outcome != pb.Settlement_ACKNOWLEDGED {
+	if !c.commits || err != nil {
 		request := &pb.SettleRequest{Topic: c.Topic, Group: c.Group, Settle: []*pb.Settlement{settlement}}
-		if _, err := pb.NewMessagingClient(c.client.reads()).Settle(context.WithoutCancel(ctx), request); err != nil {
+		if _, err := pb.NewMessagingClient(c.client.reads()).Settle(c.reporting, request); err != nil {
 			options.Logger.Warn("a message may be delivered again", "topic", c.Topic, "error", err)
 		}
 	}
 	c.requesting.Lock()
 	defer c.requesting.Unlock()
+	c.idle++
 	if c.wanted.Err() == nil {
-		conn.send(&pb.ConsumeRequest{MoreMessages: 1})
+		c.current.Load().send(&pb.ConsumeRequest{MoreMessages: 1})
 	}
+}
+
+func (c *consumer) warnOverdue() {
+	text := "a handler has exceeded its processing time, so its message is delivered again: " +
+		"if the handler needs more time, raise Subscription.ProcessingTime"
+	c.client.options.Logger.Warn(text, "topic", c.Topic, "processingTime", c.processingTime())
 }
 
 func messageOf(received *pb.ReceivedMessage) Message {

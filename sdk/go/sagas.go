@@ -52,8 +52,8 @@ type Call struct {
 	BeganMillis int64
 }
 
-// CallHandler runs a call. It returns a result for later steps, or a [Refusal]. After any other error, the cluster
-// repeats the call.
+// CallHandler runs a call. It returns a result for later steps, or a [Refusal]. After any other error or a
+// panic, the cluster repeats the call.
 type CallHandler func(context.Context, Call) ([]byte, error)
 
 // Refusal is the error with which a participant refuses a step for good. The cluster then rolls the saga back.
@@ -100,9 +100,9 @@ func (c *Client) Participate(ctx context.Context, name string, concurrency int, 
 	close(w.withdrawn)
 	w.receive = func(conn *connection, response *pb.ParticipateResponse) error {
 		for _, call := range response.Calls {
-			w.dispatch(func(ctx context.Context) {
+			w.dispatch(func() {
 				// The number of a call is valid only on the connection on which it has arrived.
-				conn.send(&pb.ParticipateRequest{Answers: []*pb.ParticipantAnswer{c.answer(ctx, call, handler)}})
+				conn.send(&pb.ParticipateRequest{Answers: []*pb.ParticipantAnswer{answer(&w, call, handler)}})
 			})
 		}
 		return nil
@@ -110,13 +110,13 @@ func (c *Client) Participate(ctx context.Context, name string, concurrency int, 
 	return w.serve(ctx, concurrency)
 }
 
-func (c *Client) answer(ctx context.Context, call *pb.ParticipantCall, handler CallHandler) *pb.ParticipantAnswer {
+func answer(w *worker[pb.ParticipateResponse], call *pb.ParticipantCall, handler CallHandler) *pb.ParticipantAnswer {
 	answer := &pb.ParticipantAnswer{Call: call.Call, Outcome: pb.ParticipantAnswer_FAILED}
 	if call.Kind != pb.TransactionKind_SAGA {
 		answer.Answer = "the Go client takes part only in sagas: use the Java SDK or HTTP for this branch"
 		return answer
 	}
-	result, err := checkResult(handler(ctx, Call{
+	request := Call{
 		Saga:        call.Transaction,
 		Step:        call.Branch,
 		Action:      call.Action,
@@ -125,14 +125,18 @@ func (c *Client) answer(ctx context.Context, call *pb.ParticipantCall, handler C
 		Results:     call.Results,
 		Attempt:     int(call.Attempt),
 		BeganMillis: call.BeganMillis,
-	}))
+	}
+	result, err := checkResult(w.call(func(ctx context.Context) ([]byte, error) { return handler(ctx, request) }))
 	switch {
 	case err == nil:
 		answer.Outcome, answer.Result = pb.ParticipantAnswer_SUCCEEDED, result
 	case errors.As(err, new(Refusal)):
 		answer.Outcome, answer.Answer = pb.ParticipantAnswer_REFUSED, describe(err)
+	case err == errNotProcessed:
+		answer.Answer = "the program stops"
 	default:
-		c.options.Logger.Warn("a step has failed", "saga", call.Transaction, "action", call.Action, "error", err)
+		log := w.client.options.Logger
+		log.Warn("a step has failed", "saga", call.Transaction, "action", call.Action, "error", err)
 		answer.Answer = describe(err)
 	}
 	return answer

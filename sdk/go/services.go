@@ -3,6 +3,7 @@ package althing
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"math/rand/v2"
@@ -103,7 +104,7 @@ func (r *Registration) keepRegistered(ctx context.Context, lease *session) {
 		}
 		if next, err := r.register(ctx); err == nil {
 			lease = next
-		} else if ctx.Err() == nil {
+		} else if ctx.Err() == nil && !errors.Is(err, ErrUnavailable) {
 			r.client.options.Logger.Warn("cannot register again; retrying", "service", r.instance.Service, "error", err)
 			sleep(ctx, time.Second)
 		}

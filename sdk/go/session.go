@@ -86,7 +86,7 @@ func (s *session) heartbeat() {
 		s.mutex.Lock()
 		s.renewed = sent
 		s.mutex.Unlock()
-	case ctx.Err() == nil:
+	case ctx.Err() == nil && !errors.Is(err, ErrUnavailable):
 		s.client.options.Logger.Warn("a heartbeat has failed", "error", err)
 	}
 }

@@ -3,6 +3,7 @@ package althing
 import (
 	"context"
 	"errors"
+	"fmt"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -46,8 +47,9 @@ func (c *connection) finish() {
 
 // stream receives responses of type R, and continues at another member when its member fails.
 //
-// A refusal before the first response ends the stream. A later refusal is logged and retried, because an operator
-// can correct it. A watch differs: it sends its probe regularly, may be silent, and ends with any refusal.
+// A refusal before the first response ends the stream, and so does the deletion of a consumer's group. Any other
+// refusal is logged and retried, because an operator can correct it. A watch differs: it sends its probe regularly,
+// may be silent, and ends with any refusal.
 type stream[R any] struct {
 	client *Client
 	method string
@@ -57,10 +59,14 @@ type stream[R any] struct {
 	// receive handles a response. Its error counts as a refusal, except that ErrUnavailable only reconnects.
 	receive func(*connection, *R) error
 
-	current  atomic.Pointer[connection]
-	started  atomic.Bool
-	stopping atomic.Bool
-	failures int
+	// requesting orders requests for more work with the beginning of a connection, and with the stop.
+	requesting sync.Mutex
+	current    atomic.Pointer[connection]
+	started    atomic.Bool
+	stopping   atomic.Bool
+	failures   int
+	// refusal is the text of the refusal that was logged since the last response.
+	refusal string
 }
 
 func (s *stream[R]) run(ctx context.Context) error {
@@ -68,10 +74,13 @@ func (s *stream[R]) run(ctx context.Context) error {
 	defer cancel()
 	for ctx.Err() == nil && !s.stopping.Load() {
 		if err := s.connect(ctx); ctx.Err() == nil && !errors.Is(err, ErrUnavailable) {
-			if !s.started.Load() || s.probe != nil {
+			if !s.started.Load() || s.probe != nil || hasReason(err, "GROUP_DELETED") {
 				return err
 			}
-			s.client.options.Logger.Warn("the cluster refuses a stream; retrying", "method", s.method, "error", err)
+			if s.refusal != err.Error() {
+				s.refusal = err.Error()
+				s.client.options.Logger.Warn("the cluster refuses a stream; retrying", "method", s.method, "error", err)
+			}
 			sleep(ctx, refusedPause)
 		}
 		s.client.transport.pause(ctx, s.failures)
@@ -96,7 +105,11 @@ func (s *stream[R]) connect(ctx context.Context) error {
 	member := t.preferred.Load()
 	fail := func(failure *Error) error {
 		if ctx.Err() == nil && !s.stopping.Load() {
+			if open.Err() != nil {
+				failure.Message = fmt.Sprint("no response within ", silenceLimit)
+			}
 			t.failed(member, failure)
+			t.record(member, failure)
 		}
 		if t.forgetStaleToken(token, failure) {
 			return ErrUnavailable
@@ -108,8 +121,9 @@ func (s *stream[R]) connect(ctx context.Context) error {
 		return fail(errorOf(err, nil))
 	}
 	conn := &connection{call: call, token: token, open: open}
-	conn.send(s.first())
-	s.current.Store(conn)
+	if !s.begin(conn) {
+		return ErrUnavailable
+	}
 	if s.probe != nil {
 		if _, err := s.client.spawn(func() { s.sendProbes(conn) }); err != nil {
 			return err
@@ -121,15 +135,28 @@ func (s *stream[R]) connect(ctx context.Context) error {
 			return fail(errorOf(err, call.Trailer()))
 		}
 		silence.Stop()
+		t.outage.reached()
 		if err := s.receive(conn, response); err != nil {
 			return err
 		}
 		s.started.Store(true)
-		s.failures = 0
+		s.failures, s.refusal = 0, ""
 		if s.probe == nil {
 			silence.Reset(silenceLimit)
 		}
 	}
+}
+
+// begin sends the first request, unless the stream stops.
+func (s *stream[R]) begin(conn *connection) bool {
+	s.requesting.Lock()
+	defer s.requesting.Unlock()
+	if s.stopping.Load() {
+		return false
+	}
+	conn.send(s.first())
+	s.current.Store(conn)
+	return true
 }
 
 func (s *stream[R]) sendProbes(conn *connection) {

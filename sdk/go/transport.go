@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/url"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -14,6 +15,7 @@ import (
 	"althing.io/sdk/api/etcd"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/backoff"
+	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/keepalive"
@@ -34,6 +36,7 @@ type transport struct {
 	members     []*grpc.ClientConn
 	preferred   atomic.Int32
 	lastFailure atomic.Pointer[Error]
+	outage      outage
 	token       atomic.Pointer[string]
 	// loggingIn is a lock for which a caller can stop waiting.
 	loggingIn chan struct{}
@@ -44,6 +47,7 @@ type transport struct {
 func newTransport(options Options) (*transport, error) {
 	open, cancel := context.WithCancelCause(context.Background())
 	t := &transport{options: options, loggingIn: make(chan struct{}, 1), open: open}
+	t.outage.log, t.outage.endpoints = options.Logger, slices.Clone(options.Endpoints)
 	t.close = sync.OnceFunc(func() {
 		cancel(ErrClosed)
 		for _, member := range t.members {
@@ -95,10 +99,25 @@ func (t *transport) failed(member int32, failure *Error) {
 	}
 }
 
+// record notes whether a failure shows that the member is out of reach, or that the cluster responds.
+func (t *transport) record(member int32, failure *Error) {
+	switch {
+	case t.open.Err() != nil:
+	case failure.temporary() && !failure.overloaded():
+		t.outage.failed(member, failure.Message)
+	default:
+		t.outage.reached()
+	}
+}
+
 // ended returns the error for a request whose context has ended.
 func (t *transport) ended(ctx context.Context) error {
 	cause := context.Cause(ctx)
-	if last := t.lastFailure.Load(); last != nil && (cause == ErrUnavailable || cause == context.DeadlineExceeded) {
+	timedOut := cause == ErrUnavailable || cause == context.DeadlineExceeded
+	if cause == ErrUnavailable {
+		cause = fmt.Errorf("%w (Options.Timeout is %s)", cause, t.options.Timeout)
+	}
+	if last := t.lastFailure.Load(); last != nil && timedOut {
 		return fmt.Errorf("%w; the last failure was: %s", cause, last.Message)
 	}
 	return cause
@@ -227,8 +246,9 @@ func (c caller) attempt(ctx context.Context, method string, request, response an
 		ctx, cancel = context.WithTimeout(ctx, cmp.Or(c.attemptLimit, attemptTimeout)+c.wait)
 		defer cancel()
 	}
+	began := time.Now()
 	if c.sent != nil {
-		*c.sent = time.Now()
+		*c.sent = began
 	}
 	var trailer metadata.MD
 	var receiver peer.Peer
@@ -236,6 +256,7 @@ func (c caller) attempt(ctx context.Context, method string, request, response an
 	member := c.preferred.Load()
 	err := c.members[member].Invoke(ctx, method, request, response, options...)
 	if err == nil {
+		c.outage.reached()
 		return nil
 	}
 	failure := errorOf(err, trailer)
@@ -243,6 +264,11 @@ func (c caller) attempt(ctx context.Context, method string, request, response an
 	failure.notExecuted = failure.notExecuted || receiver.Addr == nil
 	if ctx.Err() != context.Canceled {
 		c.failed(member, failure)
+		// A short deadline of the application says nothing about the member.
+		hasty := time.Since(began) < c.wait+min(attemptTimeout, c.options.Timeout)/2
+		if failure.Code != codes.DeadlineExceeded || !hasty {
+			c.record(member, failure)
+		}
 	}
 	return failure
 }

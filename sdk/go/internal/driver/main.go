@@ -13,6 +13,7 @@ import (
 	"log"
 	"maps"
 	"os"
+	"os/signal"
 	"slices"
 	"strconv"
 	"strings"
@@ -32,8 +33,29 @@ var (
 )
 
 func main() {
+	interrupted, _ := signal.NotifyContext(ctx, os.Interrupt)
+	exits := make(chan bool)
+	go func() { exits <- serve() }()
+	select {
+	case isExit := <-exits:
+		if isExit {
+			return
+		}
+	case <-interrupted.Done():
+	}
+	if client != nil {
+		client.Close()
+	}
+}
+
+// serve executes commands, and reports whether the command exit has ended them.
+func serve() (isExit bool) {
 	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
 		words := strings.Split(lines.Text(), " ")
+		if words[0] == "exit" {
+			say("ok")
+			return true
+		}
 		switch result, err := execute(words[0], words[1:]); {
 		case err == nil:
 			say("ok", result)
@@ -43,9 +65,7 @@ func main() {
 			say("error failed", err)
 		}
 	}
-	if client != nil {
-		client.Close()
-	}
+	return false
 }
 
 func execute(command string, args []string) (result any, err error) {
@@ -74,6 +94,12 @@ func execute(command string, args []string) (result any, err error) {
 		return text(client.Leader(ctx, args[0]))
 	case "publish":
 		err = client.Publish(ctx, args[0], althing.Message{Body: []byte(args[1])})
+	case "endings":
+		return "error panic nil-pointer=dereference nil-error=dereference goexit=Goexit", nil
+	case "callbacks":
+		return "consume process participate parse", nil
+	case "exits":
+		return "return", nil
 	case "proceed":
 		permits <- struct{}{}
 	case "saga":
@@ -172,6 +198,10 @@ func (h handle) execute(command string, args []string) (result any, err error) {
 		h.start(func(ctx context.Context) error { return h.process(ctx, from) })
 	case "participate":
 		err = h.participate(args[0], args[1:])
+	case "script":
+		err = scripts{h, args[1], args[3]}.open(args[0], number(args[2]))
+	case "sell":
+		h.start(func(ctx context.Context) error { return h.sell(ctx, args[0]) })
 	default:
 		log.Fatal("unknown command ", command)
 	}
@@ -282,6 +312,17 @@ func (h handle) process(ctx context.Context, from althing.Subscription) error {
 			}
 		}
 		return nil
+	})
+}
+
+func (h handle) sell(ctx context.Context, topic string) error {
+	from := althing.Subscription{Topic: topic, Group: topic, Concurrency: 16}
+	return h.client.Process(ctx, from, func(_ context.Context, order althing.Message, tx *althing.Tx) error {
+		h.event("run")
+		_, err := add(tx, topic+"/sold", 1)
+		tx.Publish(topic+"-out", althing.Message{Body: order.Body})
+		tx.StartSaga(sagaOf(topic+"-"+string(order.Body), topic+"-worker", "ship"))
+		return err
 	})
 }
 
