@@ -4,10 +4,13 @@ import asyncio
 import inspect
 import logging
 import os
+import signal
 import sys
 import threading
+import time
 import uuid
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 from urllib.parse import urlsplit
 
 import althing
@@ -26,6 +29,51 @@ def saga_of(saga_id, participant, *actions):
     return althing.Saga(saga_id, steps, application="suite")
 
 
+class Unprintable(Exception):
+    def __str__(self):
+        raise self
+
+
+FAILURES = {
+    "exception": ValueError,
+    "cancelled": asyncio.CancelledError,
+    "system-exit": SystemExit,
+    "keyboard-interrupt": KeyboardInterrupt,
+    "stop-iteration": StopIteration,
+    "generator-exit": GeneratorExit,
+    "base-exception": BaseException,
+    "unprintable": Unprintable,
+}
+
+
+class Script:
+    """What a callback does, from a text of the form ID.ENDING or ID.ENDING.GATE."""
+
+    def __init__(self, handle, folder, text, attempt):
+        say("event", handle, "begin", text, attempt)
+        self.id, self.ending, *gate = text.split(".")
+        self.gate = Path(folder, *gate) if gate else None
+
+    def is_waiting(self):
+        return self.gate and not self.gate.exists()
+
+    def finish(self):
+        while self.is_waiting():
+            time.sleep(0.02)
+        if self.ending == "crash":
+            os._exit(1)
+        if self.ending != "return":
+            raise FAILURES[self.ending](self.id)
+
+    async def finish_in_loop(self):
+        while self.is_waiting():
+            await asyncio.sleep(0.02)
+        if self.ending == "cancelled":
+            asyncio.current_task().cancel(self.id)
+            await asyncio.Event().wait()
+        self.finish()
+
+
 class Blocking:
     """Lets the commands call the blocking client directly."""
 
@@ -41,6 +89,22 @@ class Blocking:
         for item in source:
             action(item)
 
+    def scripted(self, begin):
+        """Returns a handler. `begin` returns its script, and the key that its step increments."""
+
+        def handle(argument, step=None):
+            script, key = begin(argument)
+            if step:
+                step.put(key, str(int(step.get(key) or 0) + 1))
+            script.finish()
+
+        return handle
+
+    def leave(self, awaited):
+        """Prepares the return of the main thread, after which another thread waits for these workers."""
+        for worker in awaited:
+            threading.Thread(target=worker.wait).start()
+
 
 class Asyncio:
     """Lets the commands call the asyncio client in an event loop."""
@@ -50,7 +114,17 @@ class Asyncio:
     def __init__(self):
         self.loop = asyncio.new_event_loop()
         self.loop.set_default_executor(ThreadPoolExecutor(64))
-        threading.Thread(target=self.loop.run_forever, daemon=True).start()
+        self.awaited = self.loop.create_future()
+        self.thread = threading.Thread(target=self.run)
+        self.thread.start()
+
+    def run(self):
+        async def main():
+            for worker in await self.awaited:
+                await worker.wait()
+
+        with asyncio.Runner(loop_factory=lambda: self.loop) as runner:
+            runner.run(main())
 
     def call(self, function, *arguments, **options):
         async def call():
@@ -68,6 +142,20 @@ class Asyncio:
                 action(item)
 
         self.call(iterate)
+
+    def scripted(self, begin):
+        async def handle(argument, step=None):
+            script, key = begin(argument)
+            if step:
+                step.put(key, str(int(await step.get(key) or 0) + 1))
+            await script.finish_in_loop()
+
+        return handle
+
+    def leave(self, awaited):
+        self.loop.call_soon_threadsafe(self.awaited.set_result, awaited)
+        if not awaited:
+            self.thread.join()
 
 
 class Commands:
@@ -204,6 +292,49 @@ class Commands:
 
         self.handles[name] = self.call(self.client.participate, participant, self.form.handler(handle))
 
+    def endings(self):
+        return " ".join(FAILURES).replace("unprintable", "unprintable=Unprintable")
+
+    def callbacks(self):
+        return "consume process participate parse"
+
+    def exits(self):
+        return "return return-while-waiting"
+
+    def script(self, handle, kind, name, concurrency, folder):
+        def begin_message(message):
+            script = Script(handle, folder, message.text, message.attempt)
+            return script, f"{name}/count/{script.id}"
+
+        def begin_call(call):
+            script = Script(handle, folder, call.action, call.attempt)
+            if call.attempt > 1:
+                script.ending = "return"
+            return script, None
+
+        def parse(text):
+            Script(handle, folder, text, 1).finish()
+            return text
+
+        if kind == "parse":
+            started = self.call(self.client.follow, name, "settings", parse, client_id=name, folder=folder)
+        elif kind == "participate":
+            handler = self.form.scripted(begin_call)
+            started = self.call(self.client.participate, name, handler, concurrency=int(concurrency))
+        else:
+            options = {"concurrency": int(concurrency), "processing_time": self.ttl}
+            started = self.call(getattr(self.client, kind), name, name, self.form.scripted(begin_message), **options)
+        self.handles[handle] = started
+
+    def sell(self, name, topic):
+        def handle(order, step):
+            say("event", name, "run")
+            self._add(step, f"{topic}/sold", 1)
+            step.publish(f"{topic}-out", order.text)
+            step.start_saga(saga_of(f"{topic}-{order.text}", f"{topic}-worker", "ship"))
+
+        self.handles[name] = self.call(self.client.process, topic, topic, self.form.handler(handle), concurrency=16)
+
     def _add(self, transaction, key, amount):
         total = int(self.call(transaction.get, key) or 0) + amount
         transaction.put(key, str(total))
@@ -250,19 +381,40 @@ def barrier_at(database):
     return barrier
 
 
-def main():
-    logging.basicConfig(format="%(asctime)s %(levelname)s %(message)s", level=logging.INFO)
-    commands = Commands({"blocking": Blocking, "asyncio": Asyncio}[sys.argv[1]]())
+def serve(commands):
+    """Executes commands. Returns the argument of `exit`, or None at the end of the input."""
     for line in sys.stdin:
         command, *arguments = line.rstrip("\n").split(" ")
+        if command == "exit":
+            say("ok")
+            return arguments[0]
         try:
             result = getattr(commands, command)(*arguments)
             say("ok", result.decode() if isinstance(result, bytes) else "" if result is None else result)
         except althing.AlthingError as error:
             say("error", "unknown" if isinstance(error, althing.UnknownOutcomeError) else "failed", error)
-    commands.close()
-    # A normal exit would wait for handlers that still hold their messages.
-    os._exit(0)
+    return None
+
+
+def main():
+    logging.basicConfig(format="%(asctime)s %(levelname)s %(message)s", level=logging.INFO)
+    # The parent may have passed the signal on as ignored.
+    signal.signal(signal.SIGINT, signal.default_int_handler)
+    form = {"blocking": Blocking, "asyncio": Asyncio}[sys.argv[1]]()
+    commands = Commands(form)
+    awaited = []
+    try:
+        way = serve(commands)
+        if way is None:
+            commands.close()
+            # A normal exit would wait for the threads of `asyncio.to_thread` that still hold their messages.
+            os._exit(0)
+        if way == "return-while-waiting":
+            awaited = [handle for handle in commands.handles.values() if hasattr(handle, "wait")]
+    except KeyboardInterrupt:
+        commands.close()
+    finally:
+        form.leave(awaited)
 
 
 if __name__ == "__main__":

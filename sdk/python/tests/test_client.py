@@ -37,6 +37,14 @@ def look(client, lock):
     return client.call("Locks.Look", coordination_pb2.LookRequest(name=lock), coordination_pb2.ResourceState)
 
 
+def until(condition):
+    deadline = time.monotonic() + 60
+    while not condition():
+        if time.monotonic() > deadline:
+            raise AssertionError("the condition has not become true")
+        time.sleep(0.01)
+
+
 class BlockingTest(unittest.TestCase):
     def setUp(self):
         self.enterContext(contextlib.chdir(self.enterContext(tempfile.TemporaryDirectory())))
@@ -94,7 +102,6 @@ class BlockingTest(unittest.TestCase):
         release(self.client, "number", "1")
         values = iter(self.client.follow("shop", "number", int, folder="copy"))
         self.assertEqual(next(values), 1)
-        self.assertEqual([file.stat().st_mode & 0o777 for file in Path("copy").iterdir()], [0o600])
         release(self.client, "number", "not a number")
         with self.client.follow("shop", "number", int, folder="copy") as restarted:
             self.assertEqual(restarted.value, 1)

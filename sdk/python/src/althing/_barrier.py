@@ -6,8 +6,8 @@ from contextlib import closing, contextmanager
 from dataclasses import dataclass
 from typing import Any, Literal
 
+from ._callbacks import text_of
 from ._sagas import Call, checked_result
-from ._worker import shorten
 from .errors import Refusal
 
 _TABLE = """CREATE TABLE IF NOT EXISTS althing_barriers (
@@ -88,7 +88,7 @@ class Barrier:
                 rows = _Rows(cursor, self._dialect, call)
                 if not rows.insert("FORWARD", "REFUSED"):
                     return rows.earlier_result()
-                rows.store(shorten(str(refusal)).encode())
+                rows.store(text_of(refusal).encode())
             raise
 
     @contextmanager

@@ -15,6 +15,7 @@ from ._keys import Attempt, Event, Held, Snapshot
 from ._messages import Consumer, ConsumerOptions, Message, MessageOptions
 from ._sagas import Call, Saga
 from ._services import Instance
+from ._step import step_body
 from ._transport import Options, R
 from ._turns import HotKeys
 
@@ -86,10 +87,13 @@ class Registration(_Handle[aio.Registration]):
 
 
 class Worker(_Handle[aio.Worker]):
-    """A consumer or a participant, whose handlers run in threads. Closing it waits up to 10 s for them."""
+    """A consumer or a participant, whose handlers run in threads. It does not keep the program running.
+
+    Closing it, or the exit of the program, waits up to 10 s for running handlers. Unfinished work costs no attempt.
+    """
 
     def wait(self) -> None:
-        """Waits until the worker is closed. Raises the error if the cluster has refused to start it."""
+        """Waits until the worker has stopped. Raises the error that has stopped it, such as a deleted group."""
         run(self._handle.wait())
 
 
@@ -162,8 +166,9 @@ class Client:
     ) -> View[T]:
         """Follows a configuration file, and waits for its first value. `parse` converts the text, as `json.loads` does.
 
-        If a later release cannot be parsed, the last value stays. The local copy provides the first value if the
-        cluster has no usable release, or does not respond within 3 s.
+        If a release cannot be parsed, the last value stays, and the cluster gets a report that can halt a canary. The
+        parser's error is logged, so it should not quote secrets. The local copy provides the first value if the cluster
+        has no usable release, or does not respond within 3 s.
         """
         return View(run(self._client.follow(application, name, parse, **options)))
 
@@ -184,7 +189,7 @@ class Client:
     ) -> Worker:
         """Passes each message to the handler at least once. After an exception, the message is delivered again."""
         start = partial(self._client.consume, topic, group, **options)
-        return Worker(run(start_worker(start, handler, options.get("concurrency", 1))))
+        return Worker(run(start_worker(start, handler)))
 
     def process(
         self,
@@ -200,10 +205,11 @@ class Client:
         hot = HotKeys(options.get("processing_time"))
 
         def step(message: Message) -> None:
-            self._transact(partial(handler, message), message, hot)
+            with step_body(handler, message) as body:
+                self._transact(body, message, hot)
 
         start = partial(Consumer, self._client._transport, topic, group, options=options, commits=True)
-        return Worker(run(start_worker(start, step, options.get("concurrency", 1))))
+        return Worker(run(start_worker(start, step)))
 
     def start_saga(self, saga: Saga) -> None:
         """Stores a saga, which the cluster then runs to its end. Fails with EXISTS if a different saga has its id."""
@@ -219,7 +225,7 @@ class Client:
         The handler returns a result for later steps, or raises Refusal. After another exception, the call is repeated.
         """
         start = partial(self._client.participate, name, concurrency=concurrency)
-        return Worker(run(start_worker(start, handler, concurrency)))
+        return Worker(run(start_worker(start, handler)))
 
     def call(self, method: str, request: Request, response: type[R]) -> R:
         """Makes any unary call of the native API, such as "Messaging.SaveTopic", with the classes in `althing.v1`.

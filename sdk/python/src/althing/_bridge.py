@@ -1,31 +1,43 @@
 """Runs the asyncio client for blocking callers, in one background thread for the whole process."""
 
 import asyncio
+import atexit
 import inspect
-import os
+import sys
 import threading
 from collections.abc import AsyncGenerator, Awaitable, Callable, Iterator
-from concurrent.futures import ThreadPoolExecutor
+from functools import cache
 from typing import Self, TypeVar
 
+from ._callbacks import Threads
 from ._handle import T
+from ._runtime import claim_process, require_same_process
 from ._worker import Worker
 
 A = TypeVar("A")
 
 _starting = threading.Lock()
-# The key is the id of the process, because a forked child does not inherit the thread.
-_loops: dict[int, asyncio.AbstractEventLoop] = {}
+# Only the thread of the event loop changes this set.
+_workers: set[Worker] = set()
+
+
+@cache
+def _start() -> tuple[asyncio.AbstractEventLoop, threading.Thread]:
+    loop = asyncio.new_event_loop()
+    thread = threading.Thread(target=loop.run_forever, name="althing", daemon=True)
+    thread.start()
+    return loop, thread
 
 
 def _loop() -> asyncio.AbstractEventLoop:
+    claim_process()
+    if sys.is_finalizing():
+        raise RuntimeError("the interpreter has stopped the client's thread: close the client before the exit")
     with _starting:
-        if not _loops:
-            loop = _loops[os.getpid()] = asyncio.new_event_loop()
-            threading.Thread(target=loop.run_forever, name="althing", daemon=True).start()
-        if os.getpid() not in _loops:
-            raise RuntimeError("gRPC does not survive a fork: use the first client after the fork, or use spawn")
-        return _loops[os.getpid()]
+        loop, thread = _start()
+    if thread is threading.current_thread():
+        raise RuntimeError("the client's own thread cannot wait for the client, such as in a log handler or __del__")
+    return loop
 
 
 def run(work: Awaitable[T]) -> T:
@@ -34,7 +46,13 @@ def run(work: Awaitable[T]) -> T:
     async def wait() -> T:
         return await work
 
-    future = asyncio.run_coroutine_threadsafe(wait(), _loop())
+    try:
+        loop = _loop()
+    except RuntimeError:
+        if inspect.iscoroutine(work):
+            work.close()
+        raise
+    future = asyncio.run_coroutine_threadsafe(wait(), loop)
     try:
         return future.result()
     finally:
@@ -49,22 +67,40 @@ def blocking_result(result: T) -> T:
     return result
 
 
-async def start_worker(
-    start: Callable[[Callable[[A], Awaitable[T]]], Worker], handler: Callable[[A], T], threads: int
-) -> Worker:
+async def start_worker(start: Callable[[Callable[[A], Awaitable[T]]], Worker], handler: Callable[[A], T]) -> Worker:
     """Starts a worker whose handlers run in threads of their own, so that they cannot delay heartbeats."""
-    pool = ThreadPoolExecutor(threads, "althing-handler")
-
-    def handle(argument: A) -> T:
-        try:
-            return blocking_result(handler(argument))
-        except (SystemExit, StopIteration) as error:
-            # SystemExit would stop the event loop of all clients, and a future cannot carry StopIteration.
-            raise RuntimeError(f"the handler has raised {error!r}") from error
-
-    worker = start(lambda argument: asyncio.wrap_future(pool.submit(handle, argument)))
-    worker._task.add_done_callback(lambda _: pool.shutdown(wait=False))
+    threads = Threads("althing-handler")
+    try:
+        worker = start(lambda argument: threads.call(lambda: blocking_result(handler(argument))))
+    except BaseException:
+        threads.close()
+        raise
+    if not _workers:
+        # Hooks run in reverse order, so this one runs before those that close what the handlers use.
+        atexit.unregister(_stop_workers)
+        atexit.register(_stop_workers)
+    _workers.add(worker)
+    worker._task.add_done_callback(lambda _: _workers.discard(worker))
+    worker._task.add_done_callback(lambda _: threads.close())
     return worker
+
+
+def _stop_workers() -> None:
+    """Stops the workers that are still open at the exit, so that the exit costs their messages no attempt."""
+
+    async def stop() -> None:
+        await asyncio.gather(*(worker.close() for worker in _workers))
+
+    try:
+        require_same_process()
+    except RuntimeError:
+        # The workers belong to the parent of this forked process.
+        return
+    try:
+        run(stop())
+    except KeyboardInterrupt:
+        # The interrupt has ended the wait for the handlers. Giving their messages back takes only a moment.
+        run(stop())
 
 
 class Changes(Iterator[T]):

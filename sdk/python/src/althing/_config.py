@@ -1,17 +1,17 @@
 """Following a configuration, with a local copy for a start without the cluster."""
 
 import asyncio
-import os
 import socket
-import tempfile
 from collections.abc import Callable, Sequence
 from contextlib import aclosing
 from pathlib import Path
 from typing import TypedDict
-from urllib.parse import quote
 
 from . import errors
+from ._callbacks import CallbackError, Threads, describe, isolated
+from ._copy import LocalCopy
 from ._handle import T, View
+from ._reports import Reports
 from ._stream import Stream
 from ._transport import ATTEMPT_SECONDS, Transport, log
 from .v1 import config_pb2 as pb
@@ -24,7 +24,9 @@ class ConfigOptions(TypedDict, total=False):
     environment: str
     cluster: str
     folder: str | Path
-    """Where to keep a local copy. Only its owner can read the copy, but secrets in it are not encrypted."""
+    """Where to keep a local copy, for a start without the cluster."""
+    secret: str
+    """Encrypts and signs the local copy. Without a secret, only the file's permissions protect the copy."""
     client_id: str
     """The name under which operators see this instance; by default the name of the host."""
     zone: str
@@ -48,74 +50,86 @@ class Config(View[T]):
             "name": name,
         }
         self._path = "/".join(parts.values())
-        self._copy = Path(options["folder"], quote(self._path, safe="") + ".txt") if "folder" in options else None
+        self._copy = None
+        if "folder" in options:
+            self._copy = LocalCopy(options["folder"], self._path, options.get("secret", ""))
+        elif "secret" in options:
+            raise ValueError("the option secret protects the local copy: pass the option folder too")
         self._watched = pb.WatchedConfig(namespace=parts)
         client_id = options.get("client_id", socket.gethostname())
         self._client = pb.ConfigClient(id=client_id, zone=options.get("zone"), labels=options.get("labels"))
         self._parse = parse
         self._text: str | None = None
+        self._patience = min(ATTEMPT_SECONDS, transport.timeout / 2)
+        self._reports = Reports(transport, self._client)
+        self._applying = asyncio.Lock()
         self._stream = Stream(transport, "Configs.Watch", pb.WatchConfigResponse, self._first_request)
         super().__init__(transport, self._follow)
 
     def _first_request(self) -> pb.WatchConfigRequest:
-        return pb.WatchConfigRequest(client=self._client, add=[self._watched])
+        return pb.WatchConfigRequest(client=self._client, add=[self._watched], reports_itself=True)
 
     async def _follow(self) -> None:
-        patience = min(ATTEMPT_SECONDS, self._transport.timeout / 2)
-        fallback = asyncio.get_running_loop().call_later(patience, self._start_from_copy)
+        # A slow parser or disk must not delay heartbeats.
+        self._thread = Threads("althing-configuration")
+        helpers = [asyncio.create_task(self._fall_back()), asyncio.create_task(self._reports.run())]
         try:
             async with aclosing(self._stream.responses()) as responses:
                 async for response in responses:
                     for config in response.configs:
-                        await self._apply(config)
+                        self._watched.known_version, self._watched.known_revision = config.version, config.revision
+                        async with self._applying:
+                            await self._apply(config)
         finally:
-            fallback.cancel()
+            for helper in helpers:
+                helper.cancel()
+            self._thread.close()
+
+    async def _fall_back(self) -> None:
+        await asyncio.sleep(self._patience)
+        async with self._applying:
+            await self._start_from_copy()
 
     async def _apply(self, config: pb.ClientConfig) -> None:
-        self._watched.known_version, self._watched.known_revision = config.version, config.revision
-        try:
-            if not config.HasField("file"):
-                raise errors.NotFoundError(f"the configuration {self._path} has no release: publish one")
-            if config.file.text == self._text:
-                return
-            # A slow parser or disk must not delay heartbeats.
-            value = await asyncio.to_thread(self._parse, config.file.text)
-        except Exception as error:
-            self._start_from_copy()
-            if self._version == 0:
-                raise
-            # The text of a parser's error can quote secrets.
-            log.error("%s has no usable release (%s), so the last value stays", self._path, type(error).__name__)
+        if not config.HasField("file"):
+            await self._refuse(errors.NotFoundError(f"the configuration {self._path} has no release: publish one"))
             return
-        if self._copy:
-            await asyncio.to_thread(_save, self._copy, config.file.text)
-        self._text = config.file.text
-        self._set(value)
-
-    def _start_from_copy(self) -> None:
-        if self._version == 0 and self._copy and self._copy.exists():
+        if config.file.text != self._text:
             try:
-                text = self._copy.read_bytes().decode()
-                self._set(self._parse(text))
-                self._text = text
-                self._stream.started = True
-                log.warning("%s starts from the local copy %s", self._path, self._copy)
-            except Exception as error:
-                log.warning("the local copy %s is not usable (%s)", self._copy, type(error).__name__)
+                value = await self._parsed(config)
+            except CallbackError as failure:
+                # The message of a parser's error can quote secrets, so it stays on this machine.
+                self._reports.report(config, f"the parser has raised {type(failure.error).__name__}")
+                await self._refuse(failure.error)
+                return
+            if self._copy:
+                await self._thread.call(self._copy.write, config)
+            self._text = config.file.text
+            self._set(value)
+        self._reports.report(config, None)
 
+    async def _parsed(self, config: pb.ClientConfig) -> T:
+        return await isolated(lambda: self._thread.call(self._parse, config.file.text))
 
-def _save(file: Path, text: str) -> None:
-    """Replaces the file atomically, so that a crash leaves either the old or the new copy."""
-    try:
-        file.parent.mkdir(parents=True, exist_ok=True)
-        descriptor, temporary = tempfile.mkstemp(dir=file.parent)
-        try:
-            with open(descriptor, "wb") as output:
-                output.write(text.encode())
-                output.flush()
-                os.fsync(descriptor)
-            os.replace(temporary, file)
-        finally:
-            Path(temporary).unlink(missing_ok=True)
-    except OSError as error:
-        log.warning("cannot save the local copy %s: %s", file, error)
+    async def _refuse(self, error: BaseException) -> None:
+        """Keeps the last value, or raises the error if there is none."""
+        await self._start_from_copy()
+        if self._version > 0:
+            log.error("%s has no usable release, so the last value stays", self._path, exc_info=error)
+            return
+        # The program is likely to exit now, and a canary that prevents a start must halt too.
+        await self._reports.flush(self._patience)
+        if isinstance(error, Exception):
+            raise error
+        raise RuntimeError(f"the parser of {self._path} has raised {describe(error)}") from error
+
+    async def _start_from_copy(self) -> None:
+        if self._version == 0 and self._copy and (saved := await self._thread.call(self._copy.read)):
+            try:
+                self._set(await self._parsed(saved))
+            except CallbackError as failure:
+                log.warning("the local copy %s cannot be parsed", self._copy.file, exc_info=failure.error)
+                return
+            self._text = saved.file.text
+            self._stream.started = True
+            log.warning("%s starts from the local copy %s", self._path, self._copy.file)

@@ -5,6 +5,7 @@ from collections.abc import AsyncGenerator, Callable, Coroutine, Generator
 from typing import Any, Generic, Self, TypeVar
 
 from . import errors
+from ._runtime import require_same_process
 from ._transport import Transport
 
 T = TypeVar("T")
@@ -15,6 +16,7 @@ class Handle:
     """Runs one task until the handle or its client is closed."""
 
     def __init__(self, transport: Transport, work: Callable[[], Coroutine[Any, Any, None]]) -> None:
+        transport.require_usable()
         if transport.closing:
             raise errors.ClosedError("the client is closed")
         self._transport = transport
@@ -24,6 +26,7 @@ class Handle:
 
     async def close(self) -> None:
         """Stops the work. A second call has no effect."""
+        require_same_process()
         self._task.cancel()
         await asyncio.wait([self._task])
 
@@ -52,14 +55,21 @@ class Opening(Generic[H]):
 
 
 class View(Handle, Generic[T]):
-    """A local value that the cluster keeps up to date. Reading `value` sends no request."""
+    """A local value that the cluster keeps up to date."""
 
-    value: T
+    _value: T
 
     def __init__(self, transport: Transport, work: Callable[[], Coroutine[Any, Any, None]]) -> None:
         super().__init__(transport, work)
         self._version = 0
         self._changed = asyncio.get_running_loop().create_future()
+
+    @property
+    def value(self) -> T:
+        """The current value. Reading it sends no request."""
+        # In a forked process, the value would never change again.
+        require_same_process()
+        return self._value
 
     async def __aiter__(self) -> AsyncGenerator[T, None]:
         """Yields the value now and after each change, until the view is closed. A slow reader skips older values."""
@@ -72,12 +82,13 @@ class View(Handle, Generic[T]):
                 yield self.value
 
     def _set(self, value: T) -> None:
-        self.value = value
+        self._value = value
         self._version += 1
         self._changed.set_result(None)
         self._changed = asyncio.get_running_loop().create_future()
 
     async def _wait(self, seconds: float | None) -> None:
+        require_same_process()
         await asyncio.wait([self._changed, self._task], timeout=seconds, return_when=asyncio.FIRST_COMPLETED)
 
     async def _start(self) -> Self:

@@ -61,7 +61,7 @@ def _range(prefix: str) -> tuple[bytes, bytes]:
 class Attempt:
     """One attempt of a transaction. It reads at one snapshot, and buffers its changes until the commit."""
 
-    revision = 0
+    revision: int = 0
     """The revision of the commit, once it has succeeded. Without changes, it is the revision of the snapshot."""
 
     def __init__(self, transport: Transport, message: Message | None = None, hot: HotKeys | None = None) -> None:

@@ -14,6 +14,7 @@ from typing import Self
 
 from . import errors
 from ._handle import Handle
+from ._runtime import require_same_process
 from ._transport import ATTEMPT_SECONDS, Transport, log
 from .v1 import coordination_pb2 as pb
 from .v1.messaging_pb2 import HeldResource
@@ -81,7 +82,8 @@ class Session(Handle):
             except (TimeoutError, errors.LockLostError):
                 return
             except errors.AlthingError as error:
-                log.warning("a heartbeat has failed: %s", error)
+                if not isinstance(error, errors.UnavailableError):
+                    log.warning("a heartbeat has failed: %s", error)
                 continue
             if response.taken_revision or self._remaining() <= 0:
                 return
@@ -89,6 +91,7 @@ class Session(Handle):
 
     async def close(self) -> None:
         """Releases what is held. If the cluster cannot be reached, it does so itself after the TTL."""
+        require_same_process()
         self._revokes = True
         self._end()
         await asyncio.wait([self._task])
@@ -113,6 +116,7 @@ class Lock(Session):
     @property
     def held(self) -> bool:
         """Whether the lock cannot have expired. A pause can follow this check, so only the token protects data."""
+        require_same_process()
         return self._remaining() > 0
 
     def _end(self) -> None:

@@ -7,10 +7,11 @@ from dataclasses import dataclass, field
 from functools import partial
 
 from . import errors
+from ._callbacks import CallbackError, Interrupted, describe, text_of
 from ._messages import to_bytes
 from ._stream import Connection, Stream
 from ._transport import Transport, log
-from ._worker import Worker, describe, shorten
+from ._worker import Worker
 from .v1 import transactions_pb2 as pb
 
 _POLL_SECONDS = 10
@@ -128,12 +129,19 @@ class Participant(Worker):
             answer.answer = "the Python client takes part only in sagas: use the Java SDK or HTTP for this branch"
         else:
             try:
-                answer.result = checked_result(await self._handler(call))
+                answer.result = await self._call(partial(self._result_of, call))
                 answer.outcome = answer.SUCCEEDED
-            except errors.Refusal as refusal:
-                answer.outcome, answer.answer = answer.REFUSED, shorten(str(refusal))
-            except Exception as error:
-                log.warning("the action %s of the saga %s has failed", call.action, call.saga, exc_info=True)
-                answer.answer = describe(error)
+            except Interrupted as interruption:
+                answer.answer = str(interruption)
+            except CallbackError as failure:
+                error = failure.error
+                if isinstance(error, errors.Refusal):
+                    answer.outcome, answer.answer = answer.REFUSED, text_of(error)
+                else:
+                    log.warning("the action %s of the saga %s has failed", call.action, call.saga, exc_info=error)
+                    answer.answer = describe(error)
         # The number of a call is valid only on the connection on which it has arrived.
         connection.send(pb.ParticipateRequest(answers=[answer]))
+
+    async def _result_of(self, call: Call) -> bytes:
+        return checked_result(await self._handler(call))

@@ -63,7 +63,8 @@ class Registration(Handle):
             try:
                 self._session, _ = await _register(self._transport, self._request)
             except errors.AlthingError as error:
-                log.warning("cannot register %s again; retrying: %s", self._request.instance.service, error)
+                if not isinstance(error, errors.UnavailableError):
+                    log.warning("cannot register %s again; retrying: %s", self._request.instance.service, error)
                 await asyncio.sleep(1)
 
 

@@ -41,8 +41,9 @@ class Connection:
 class Stream(Generic[R]):
     """A stream that begins each connection with the request that `first` returns.
 
-    A refusal before the first response ends the stream. A later refusal is logged and retried, because an operator
-    can correct it. A watch differs: it sends its `probe` whenever the member is silent, and ends with any refusal.
+    A refusal before the first response ends the stream, and so does the deletion of a consumer's group. Any other
+    refusal is logged and retried, because an operator can correct it. A watch differs: it sends its `probe` whenever
+    the member is silent, and ends with any refusal.
     """
 
     def __init__(
@@ -63,20 +64,23 @@ class Stream(Generic[R]):
         self.started = False
 
     async def responses(self) -> AsyncGenerator[R, None]:
-        failures = 0
+        failures, refusal = 0, ""
         while self.reconnects:
             try:
                 async with aclosing(self._connect()) as responses:
                     async for response in responses:
-                        self.started, failures = True, 0
+                        self.started, failures, refusal = True, 0, ""
                         yield response
             except errors.UnavailableError as error:
                 if failures == 0:
                     log.info("%s reconnects: %s", self._method, error)
             except errors.AlthingError as error:
-                if not self.started or self._probe is not None or isinstance(error, errors.ClosedError):
+                is_final = isinstance(error, errors.ClosedError) or error.reason == "GROUP_DELETED"
+                if is_final or not self.started or self._probe is not None:
                     raise
-                log.warning("the cluster refuses %s; retrying: %s", self._method, error)
+                if refusal != str(error):
+                    refusal = str(error)
+                    log.warning("the cluster refuses %s; retrying: %s", self._method, error)
                 await asyncio.sleep(_REFUSED_PAUSE_SECONDS)
             await self._transport.pause(failures)
             failures += 1
@@ -98,10 +102,11 @@ class Stream(Generic[R]):
                 async with asyncio.timeout(_SILENCE_SECONDS):
                     received: object = await call.read()
                 while isinstance(received, bytes):
+                    self._transport.reached()
                     yield self._response.FromString(received)
                     received = await self._read(call)
         except TimeoutError:
-            self._transport.avoid(member)
+            self._transport.unreachable(member, f"no response within {_SILENCE_SECONDS} s")
         except grpc.aio.AioRpcError as status:
             failure = Failure(status)
             self._transport.failed(member, failure)

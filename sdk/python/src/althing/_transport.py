@@ -20,6 +20,7 @@ from google.protobuf.message import Message
 from grpc import StatusCode
 
 from . import errors
+from ._runtime import claim_process, require_supported
 from .etcd import etcd_pb2
 
 if TYPE_CHECKING:
@@ -136,6 +137,7 @@ class Transport:
     """Sends all requests to one member until that member fails, and then to the next."""
 
     def __init__(self, endpoints: str | Sequence[str], options: Options) -> None:
+        require_supported()
         if unknown := options.keys() - Options.__optional_keys__:
             raise TypeError(f"unknown options {sorted(unknown)}: choose from {sorted(Options.__optional_keys__)}")
         self._urls = [urlsplit(url) for url in (endpoints.split(",") if isinstance(endpoints, str) else endpoints)]
@@ -156,15 +158,31 @@ class Transport:
         self._preferred = random.randrange(len(self._urls))
         self._calls: set[grpc.aio.Call] = set()
         self._failures: dict[str, str] = {}
+        # The members that have failed since the last response, and whether the log says that all have.
+        self._unreachable: set[str] = set()
+        self._is_cut_off = False
+        self._loop: asyncio.AbstractEventLoop | None = None
         self._closed = False
         # While the client closes its handles, they can still send requests, but no new handle starts.
         self.closing = False
         self.handles: set[Handle] = set()
 
+    def require_usable(self) -> None:
+        """Raises RuntimeError if gRPC would hang in this process or event loop."""
+        claim_process()
+        try:
+            loop = asyncio.get_running_loop()
+        except RuntimeError:
+            raise RuntimeError("althing.aio needs a running event loop of asyncio: or use althing.Client") from None
+        self._loop = self._loop or loop
+        if loop is not self._loop:
+            raise RuntimeError("this client belongs to another event loop: create one client for each loop")
+
     def member(self) -> tuple[int, grpc.aio.Channel]:
         """Returns the number of the preferred member, and the channel to it."""
         if self._closed:
             raise errors.ClosedError("the client is closed")
+        self.require_usable()
         member, url = self._preferred, self._urls[self._preferred]
         if member not in self._channels:
             self._channels[member] = (
@@ -174,20 +192,41 @@ class Transport:
             )
         return member, self._channels[member]
 
-    def avoid(self, member: int) -> None:
+    def reached(self) -> None:
+        """Records that the cluster has responded."""
+        self._unreachable.clear()
+        if self._is_cut_off:
+            self._is_cut_off = False
+            # Without a configuration, Python prints only warnings, and the first message must not be the last word.
+            log.warning("the client has reached the cluster again")
+
+    def unreachable(self, member: int, cause: str) -> None:
+        """Turns to the next member. Logs once when all members have failed since the last response."""
         if self._preferred == member:
             self._preferred = (member + 1) % len(self._urls)
+        self._failures[self._urls[member].netloc] = cause
+        self._unreachable.add(self._urls[member].netloc)
+        if not self._is_cut_off and all(url.netloc in self._unreachable for url in self._urls):
+            self._is_cut_off = True
+            log.warning("the client cannot reach the cluster, and keeps trying.%s", self._causes())
 
     def failed(self, member: int, failure: Failure) -> None:
-        if failure.temporary:
+        if failure.overloaded:
+            # All members share one log, so another member would be just as busy.
             self._failures[self._urls[member].netloc] = failure.text
-            # All members share one log, so after an overload another member would be just as busy.
-            if not failure.overloaded:
-                self.avoid(member)
+        if failure.temporary and not failure.overloaded:
+            self.unreachable(member, failure.text)
+        else:
+            self.reached()
 
     def timed_out(self, what: str) -> errors.AlthingError:
-        causes = "".join(f" The last failure of {member} was: {text}." for member, text in self._failures.items())
-        return errors.UnavailableError(f"{what} has timed out. Is a majority of the members reachable?{causes}")
+        return errors.UnavailableError(
+            f"{what} has timed out; the option timeout is {self.timeout:g} s. "
+            f"Is a majority of the members reachable?{self._causes()}"
+        )
+
+    def _causes(self) -> str:
+        return "".join(f" The last failure of {member} was: {text}." for member, text in self._failures.items())
 
     async def pause(self, failures: int) -> None:
         """Pauses between attempts. The pause grows only after all members have been tried."""
@@ -247,6 +286,8 @@ class Transport:
         `wait` is how long the member may hold the request on purpose; None for ever. `on_send` receives the time at
         which each attempt begins.
         """
+        if not self._closed:
+            self.require_usable()
         limit = None if wait is None or effect is Effect.UNREPEATABLE else attempt_seconds + wait
         uncertain = in_flight = False
         try:
@@ -261,6 +302,7 @@ class Transport:
                     try:
                         with self.running(call):
                             result: R = await call
+                            self.reached()
                             return result
                     except grpc.aio.AioRpcError as status:
                         failure = Failure(status)
@@ -275,11 +317,28 @@ class Transport:
             error = refusal
         except TimeoutError:
             if in_flight:
-                self.avoid(member)
+                self.unreachable(member, self._failures.get(self._urls[member].netloc, "no response in time"))
             error = self.timed_out(method)
         if effect is not Effect.NONE and (uncertain or in_flight):
             raise errors.UnknownOutcomeError(f"{method} may have taken effect: {error}", error.reason) from error
         raise error
+
+    def send_blocking(self, method: str, request: Message) -> None:
+        """Makes one attempt without the event loop, for the moment at which the loop shuts down. Logs a failure."""
+        url = self._urls[self._preferred]
+        channel = (
+            grpc.secure_channel(url.netloc, grpc.ssl_channel_credentials(*self._pems), _CHANNEL_OPTIONS)
+            if url.scheme == "https"
+            else grpc.insecure_channel(url.netloc, _CHANNEL_OPTIONS)
+        )
+        send: grpc.UnaryUnaryMultiCallable[bytes, bytes] = channel.unary_unary(path_of(method))
+        headers = (("token", self._token),) if self._token else ()
+        try:
+            send(request.SerializeToString(), timeout=ATTEMPT_SECONDS, metadata=headers)
+        except grpc.RpcError as error:
+            log.warning("%s has failed while the event loop shuts down: %s", method, error)
+        finally:
+            channel.close()
 
     async def close(self) -> None:
         self._closed = True

@@ -2,6 +2,7 @@
 
 import asyncio
 from collections.abc import AsyncGenerator, Awaitable, Callable, Sequence
+from contextvars import Context
 from typing import Self, Unpack
 
 from google.protobuf.message import Message as Request
@@ -12,8 +13,10 @@ from ._handle import Opening, T, View
 from ._keys import Attempt, Event, Held, Snapshot
 from ._locks import Lock
 from ._messages import Consumer, ConsumerOptions, Message, MessageOptions, Producers, publish_request, to_bytes
+from ._runtime import require_same_process
 from ._sagas import Call, Participant, Saga
 from ._services import Instance, Registration, Service
+from ._step import step_body
 from ._transport import ATTEMPT_SECONDS, Effect, Options, R, Transport
 from ._turns import HotKeys
 from ._worker import Worker
@@ -131,7 +134,8 @@ class Client:
         hot = HotKeys(options.get("processing_time"))
 
         async def step(message: Message) -> None:
-            await self._transact(lambda transaction: handler(message, transaction), message, hot)
+            with step_body(handler, message) as body:
+                await self._transact(body, message, hot)
 
         return Consumer(self._transport, topic, group, step, options, commits=True)
 
@@ -157,7 +161,12 @@ class Client:
 
     async def close(self) -> None:
         """Stops the workers, releases locks and registrations, and disconnects."""
+        require_same_process()
         transport = self._transport
+        if any(isinstance(each, Worker) and each._is_caller() for each in transport.handles):
+            # The stop waits for the handler that has called this method.
+            self._closing = asyncio.create_task(self.close(), context=Context())
+            return
         try:
             # Running handlers may still need their locks.
             await asyncio.gather(*(each.close() for each in transport.handles if isinstance(each, Worker)))

@@ -4,6 +4,8 @@
 class AlthingError(Exception):
     """The base of all errors. `reason` is the cluster's code for the cause, such as NO_SUCH_TOPIC, or empty."""
 
+    reason: str
+
     def __init__(self, message: str, reason: str = "") -> None:
         super().__init__(message)
         self.reason = reason

@@ -25,7 +25,8 @@ class PythonSdkTest {
     void theInstalledClientPassesItsTestsAndRunsItsPage(@TempDir Path folder) throws IOException {
         ChildProgram python = install(folder);
         try (TestCluster cluster = TestCluster.start(1)) {
-            python.arguments("-m", "unittest", "-v", "test_client").environment("ALTHING_ENDPOINTS", cluster.url(0));
+            python.arguments("-m", "unittest", "-v", "test_api", "test_client", "test_config", "test_endings")
+                    .environment("ALTHING_ENDPOINTS", cluster.url(0));
             assertThat(python.run().orThrow())
                     .contains("test_the_examples_of_the_page")
                     .doesNotContain("never retrieved", "never awaited");
@@ -40,11 +41,22 @@ class PythonSdkTest {
         assertThat(mypy.run().orThrow()).contains("Success");
     }
 
+    @Test
+    @Tag("thorough")
+    void greenThreadsAreRejected(@TempDir Path folder) throws IOException {
+        ForeignPrograms.pythonWith("gevent, eventlet");
+        assertThat(install(folder)
+                        .arguments("-m", "unittest", "test_green_threads")
+                        .run()
+                        .orThrow())
+                .contains("OK");
+    }
+
     /// Installs the client from a copy of its sources. Returns a Python that finds the client, and
     /// that runs in the folder of its tests.
     static ChildProgram install(Path folder) throws IOException {
-        ChildProgram python =
-                ChildProgram.of(ForeignPrograms.pythonWith("grpc_tools")).limit(Duration.ofMinutes(4));
+        ChildProgram python = ChildProgram.of(ForeignPrograms.pythonWith("grpc_tools, cryptography"))
+                .limit(Duration.ofMinutes(4));
         for (String part : List.of("api/src/main/proto", "sdk/proto", "sdk/python")) {
             try (Stream<Path> files = Files.walk(ROOT.resolve(part))) {
                 for (Path file : files.map(ROOT::relativize)

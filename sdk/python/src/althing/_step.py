@@ -1,0 +1,39 @@
+"""Decides whose fault it is when the step of a message fails."""
+
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from typing import TypeVar
+
+from . import errors
+from ._callbacks import T
+from ._keys import Attempt
+from ._messages import Message, Postponed
+
+A = TypeVar("A", bound=Attempt)
+
+_OF_CLUSTER = (
+    errors.ClosedError,
+    errors.CompactedError,
+    errors.ConflictError,
+    errors.UnavailableError,
+    errors.UnknownOutcomeError,
+)
+
+
+@contextmanager
+def step_body(handler: Callable[[Message, A], T], message: Message) -> Iterator[Callable[[A], T]]:
+    """Yields the body for a transaction. Raises Postponed if a conflict or an outage has ended its last attempt."""
+    last: list[A] = []
+
+    def body(attempt: A) -> T:
+        last[:] = [attempt]
+        return handler(message, attempt)
+
+    try:
+        yield body
+    except Exception as error:
+        failure = last[0]._failure if last else error
+        reason = failure.reason if isinstance(failure, errors.AlthingError) else ""
+        if isinstance(failure, _OF_CLUSTER) or reason in ("DEADLOCK", "ENDED", "TIMED_OUT"):
+            raise Postponed(str(failure)) from error
+        raise
