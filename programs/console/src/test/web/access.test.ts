@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { covers, prefixRange, type Permission } from '../../main/web/api/access';
+import { covers, coversIn, prefixRange, type Permission } from '../../main/web/api/access';
 import { utf8 } from '../../main/web/api/bytes';
 
 const none = new Uint8Array(0);
@@ -25,6 +25,18 @@ test('a range must be covered as a whole, by all permissions together', () => {
   assert.equal(covers([a], 'READ', both.from, both.end), false);
   assert.equal(covers([b, a], 'WRITE', both.from, both.end), false);
   assert.equal(covers([prefix('READ', 'a'), prefix('READ', 'c')], 'READ', utf8('a'), utf8('d')), false);
+});
+
+test('a permission with features covers only their names, and no system keys', () => {
+  const keys = { ...prefix('READ', ''), features: ['keys'] };
+  const cluster = { ...prefix('READ', 'althing/crashes/'), features: ['cluster'] };
+  assert.equal(coversIn('keys', [keys], 'READ', utf8('service/web'), none), true);
+  assert.equal(coversIn('registry', [keys], 'READ', utf8('service/web'), none), false);
+  assert.equal(coversIn('registry', [prefix('READ', 's')], 'READ', utf8('service/web'), none), true);
+  assert.equal(coversIn('keys', [keys], 'READ', utf8('althing/crashes/a'), none), false);
+  assert.equal(coversIn('keys', [cluster], 'READ', utf8('althing/crashes/a'), none), true);
+  assert.equal(coversIn('keys', [keys, cluster], 'READ', ...prefixRange(utf8('al'))), true);
+  assert.equal(coversIn('keys', [keys, cluster], 'READ', ...prefixRange(utf8(''))), false);
 });
 
 test('the empty prefix covers all keys', () => {

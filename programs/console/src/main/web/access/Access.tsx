@@ -19,6 +19,8 @@ export interface AccessData {
   readonly isOn: boolean;
   readonly users: ReadonlyMap<string, readonly string[]>;
   readonly roles: ReadonlyMap<string, readonly access.Permission[]>;
+  /** The features to which a permission can be restricted. */
+  readonly features: readonly string[];
   /** Null for an administrator of a team. */
   readonly limits: ListLimitsResponse | null;
 }
@@ -39,7 +41,8 @@ async function read(): Promise<AccessData> {
   const isOn = !limits || (await access.isAuthOn());
   const users = await Promise.all(names.map(async (name) => [name, await access.rolesOf(name)] as const));
   const roles = await Promise.all(roleNames.map(async (name) => [name, await access.permissionsOf(name)] as const));
-  return { isOn, users: new Map(users), roles: new Map(roles), limits };
+  const features = (await api.roles.listFeatures({})).features.map((each) => each.name);
+  return { isOn, users: new Map(users), roles: new Map(roles), features, limits };
 }
 
 /** Users, roles, and a check of a user's permissions. */

@@ -1,13 +1,18 @@
 import { useState } from 'preact/hooks';
-import { covers, prefixRange, ROOT } from '../api/access';
+import { coversIn, KEYS, prefixRange, ROOT, type Permission } from '../api/access';
 import { keyBytes } from '../api/bytes';
 import { t } from '../text';
 import type { AccessData } from './Access';
 import { rangeText } from './Roles';
 
+function describe(permission: Permission): string {
+  const features = permission.features?.length ? ` (${permission.features.join(', ')})` : '';
+  return `${t(`kind.${permission.kind}`)} ${rangeText(permission)}${features}`;
+}
+
 function allowed(data: AccessData, role: string): string {
   const permissions = data.roles.get(role) ?? [];
-  return permissions.map((each) => `${t(`kind.${each.kind}`)} ${rangeText(each)}`).join(', ') || '–';
+  return permissions.map(describe).join(', ') || '–';
 }
 
 /** Shows whether a user may read and write a key, and which roles allow it. */
@@ -16,6 +21,7 @@ export function PermissionCheck(props: { data: AccessData }) {
   const [name, setName] = useState('');
   const [key, setKey] = useState('');
   const [isPrefix, setPrefix] = useState(false);
+  const [feature, setFeature] = useState(KEYS);
   const user = name || [...data.users.keys()][0] || '';
   const roles = data.users.get(user) ?? [];
   const [from, end] = isPrefix ? prefixRange(keyBytes(key)) : [keyBytes(key), new Uint8Array(0)];
@@ -32,6 +38,10 @@ export function PermissionCheck(props: { data: AccessData }) {
             {[...data.users.keys()].map((each) => <option key={each} value={each}>{each}</option>)}
           </select>
         </label>
+        <label for="probe-feature">{t('probe.feature')}</label>
+        <select id="probe-feature" value={feature} onChange={(event) => setFeature(event.currentTarget.value)}>
+          {data.features.map((each) => <option key={each} value={each}>{each}</option>)}
+        </select>
         <label>
           {t('probe.key')}
           <input class="mono" value={key} spellcheck={false} onInput={(event) => setKey(event.currentTarget.value)} />
@@ -45,7 +55,7 @@ export function PermissionCheck(props: { data: AccessData }) {
       {isAsked && (
         <ul>
           {(['READ', 'WRITE'] as const).map((kind) => {
-            const may = isRoot || covers(all, kind, from, end);
+            const may = isRoot || coversIn(feature, all, kind, from, end);
             return (
               <li key={kind} class={may ? 'good' : 'bad'}>
                 {t(may ? 'probe.may' : 'probe.mayNot', { name: user, what: t(`kind.${kind}`) })}

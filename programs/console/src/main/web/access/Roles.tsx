@@ -31,7 +31,8 @@ export function Roles(props: { data: AccessData; change: (action: () => Promise<
   function grant(role: string, values: Record<string, string>): Promise<void> {
     const key = keyBytes(values['key'] ?? '');
     const [from, end] = values['range'] === prefix ? access.prefixRange(key) : [key, new Uint8Array(0)];
-    return change(() => access.grantPermission(role, values['kind'] as access.Kind, from, end));
+    const features = (values['features'] ?? '').split(/[\s,]+/).filter((each) => each !== '');
+    return change(() => access.grantPermission(role, { kind: values['kind'] as access.Kind, from, end, features }));
   }
 
   return (
@@ -44,6 +45,7 @@ export function Roles(props: { data: AccessData; change: (action: () => Promise<
           {permissions.map((each, i) => (
             <div key={i}>
               {t(`kind.${each.kind}`)} <span class="mono range">{rangeText(each)}</span>{' '}
+              {each.features?.map((feature) => <span key={feature} class="tag">{feature}</span>)}
               <button
                 type="button"
                 class="small"
@@ -64,11 +66,12 @@ export function Roles(props: { data: AccessData; change: (action: () => Promise<
         {
           label: t('roles.grant'),
           title: (name) => t('roles.grantTo', { name }),
-          body: t('roles.grantBody'),
+          body: t('roles.grantBody', { features: data.features.join(', ') }),
           fields: [
             { name: 'kind', label: t('roles.kind'), options: ['READ', 'WRITE', 'READWRITE'] },
             { name: 'key', label: t('roles.key'), isOptional: true },
             { name: 'range', label: t('roles.range'), options: [prefix, t('range.keyOption')] },
+            { name: 'features', label: t('roles.features'), isOptional: true },
           ],
           run: grant,
         },

@@ -1,4 +1,4 @@
-import { compareBytes, fromBase64, prefixEnd, toBase64 } from './bytes';
+import { compareBytes, fromBase64, prefixEnd, toBase64, utf8 } from './bytes';
 import { ask } from './gateway';
 
 /** Users, roles and permissions. */
@@ -10,6 +10,8 @@ export interface Permission {
   readonly from: Uint8Array;
   /** Empty for one key; a zero byte for no end. */
   readonly end: Uint8Array;
+  /** The features to which the permission applies; all of them if there are none. */
+  readonly features?: readonly string[];
 }
 
 export async function isAuthOn(): Promise<boolean> {
@@ -53,13 +55,13 @@ export async function roles(): Promise<string[]> {
 }
 
 export async function permissionsOf(role: string): Promise<Permission[]> {
-  const answer = await ask<{ perm?: { permType?: Kind; key?: string; range_end?: string }[] }>('/v3/auth/role/get', {
-    role,
-  });
-  return (answer.perm ?? []).map((each) => ({
-    kind: each.permType ?? 'READ',
+  type Wire = { kind?: Kind; key?: string; range_end?: string; features?: string[] };
+  const answer = await ask<{ permissions?: Wire[] }>('/althing/v1/roles/get', { role });
+  return (answer.permissions ?? []).map((each) => ({
+    kind: each.kind ?? 'READ',
     from: fromBase64(each.key),
     end: fromBase64(each.range_end),
+    features: each.features ?? [],
   }));
 }
 
@@ -71,9 +73,9 @@ export async function deleteRole(role: string): Promise<void> {
   await ask('/v3/auth/role/delete', { role });
 }
 
-export async function grantPermission(role: string, kind: Kind, from: Uint8Array, end: Uint8Array): Promise<void> {
-  const perm = { permType: kind, key: toBase64(from), range_end: toBase64(end) };
-  await ask('/v3/auth/role/grant', { name: role, perm });
+export async function grantPermission(role: string, { kind, from, end, features }: Permission): Promise<void> {
+  const permission = { kind, key: toBase64(from), range_end: toBase64(end), features };
+  await ask('/althing/v1/roles/grant', { role, permission });
 }
 
 export async function revokePermission(role: string, permission: Permission): Promise<void> {
@@ -124,4 +126,30 @@ export function covers(
     if (compareBytes(stop, reached) > 0) reached = stop;
   }
   return !isOpenEnded(wanted) && compareBytes(reached, wanted) >= 0;
+}
+
+export const KEYS = 'keys';
+
+/** The etcd keys that belong to other features than `keys`, by their prefix. */
+const SYSTEM_KEYS = [['althing/crashes/', 'cluster'], ['apollo-access-key/', 'config']] as const;
+
+/** Works like {@link covers} for the names of one feature. */
+export function coversIn(
+  feature: string,
+  permissions: readonly Permission[],
+  kind: 'READ' | 'WRITE',
+  from: Uint8Array,
+  end: Uint8Array,
+): boolean {
+  const of = (name: string) => permissions.filter((each) => !each.features?.length || each.features.includes(name));
+  const stop = end.length === 0 ? successor(from) : end;
+  for (const [prefix, owner] of feature === KEYS ? SYSTEM_KEYS : []) {
+    const [first, last] = prefixRange(utf8(prefix));
+    const beginsInside = compareBytes(from, first) >= 0;
+    const endsInside = !isOpenEnded(stop) && compareBytes(stop, last) <= 0;
+    if (compareBytes(from, last) >= 0 || (!isOpenEnded(stop) && compareBytes(stop, first) <= 0)) continue;
+    if (!covers(of(owner), kind, beginsInside ? from : first, endsInside ? stop : last)) return false;
+    if (beginsInside && endsInside) return true;
+  }
+  return covers(of(feature), kind, from, end);
 }

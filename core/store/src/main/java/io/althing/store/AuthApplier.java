@@ -7,7 +7,6 @@ import io.althing.store.auth.DeletedNames;
 import io.althing.store.auth.StoredAccessKeys;
 import io.althing.store.auth.Team;
 import io.althing.store.auth.TeamChanges;
-import io.althing.store.auth.TeamRules;
 import io.althing.store.auth.User;
 import io.althing.store.auth.UserIdentity;
 import io.althing.store.auth.UserLogins;
@@ -15,6 +14,7 @@ import io.althing.store.auth.UserRole;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.AuthChange;
 import io.althing.store.command.CommandResult.Failure;
+import io.althing.store.command.TeamDelegation;
 import io.althing.store.data.WorkBudget;
 import io.althing.store.module.ClusterTime;
 import java.util.ArrayList;
@@ -48,13 +48,15 @@ final class AuthApplier {
             // The same work counts for an administrator, whose own limits must not refuse it.
             pendingState.budget().withoutLimit(() -> charge(before, command));
         }
-        Team team = teamOf(before, command, caller);
+        Team team = TeamDelegation.teamOf(before, command, caller);
         boolean ignoresCase = team != null && !isFirstLevel();
         if (ignoresCase && command instanceof AuthChange.AddUser add && StoredAccessKeys.hasUser(before, add.name())) {
             // The administrator would gain the stored access keys of the user with the other spelling.
             return Failure.USER_EXISTS;
         }
-        Failure failure = change(command);
+        boolean isDelegated = !before.teams().isUnrestricted(caller);
+        Failure failure =
+                change(team != null && isDelegated ? TeamDelegation.withinTeam(before, team, command) : command);
         if (failure == null && mayChangeNames(before, command) && !isFirstLevel()) {
             done(DeletedNames.record(
                     before, pendingState.auth(), pendingState.time().dateMillis()));
@@ -70,7 +72,7 @@ final class AuthApplier {
                 || command instanceof AuthChange.DeleteRole;
         if (failure == null && team != null && mayTakeAway) {
             AuthState next = TeamChanges.trimRoles(before, pendingState.auth(), team);
-            done(before.teams().isUnrestricted(caller) ? next : TeamChanges.keepUsers(before, next, team));
+            done(isDelegated ? TeamChanges.keepUsers(before, next, team) : next);
         }
         boolean mayEndRoles =
                 mayTakeAway || command instanceof AuthChange.DeleteUser || command instanceof AuthChange.DeleteTeam;
@@ -159,33 +161,6 @@ final class AuthApplier {
         }
     }
 
-    /// Returns the team that a change concerns, or null if it concerns none or several.
-    static @Nullable Team teamOf(AuthState auth, AuthChange command, Caller caller) {
-        TeamRules teams = auth.teams();
-        return switch (command) {
-            case AuthChange.AddUser(var name, var _) -> teams.isUnrestricted(caller) ? null : teams.ofName(name);
-            case AuthChange.DeleteUser(var name) -> teams.onlyOfUser(name);
-            case AuthChange.ChangePassword(var name, var _) -> teams.onlyOfUser(name);
-            case AuthChange.GrantRole(var _, var role) -> teams.ofRole(role);
-            case AuthChange.RevokeRole(var _, var role) -> teams.ofRole(role);
-            case AuthChange.AddRole(var role) -> teams.ofRole(role);
-            case AuthChange.DeleteRole(var role) -> teams.ofRole(role);
-            case AuthChange.GrantPermission(var role, var _) -> teams.ofRole(role);
-            case AuthChange.RevokePermission(var role, var _) -> teams.ofRole(role);
-            case AuthChange.LimitRole(var role, var _) -> teams.ofRole(role);
-            case AuthChange.PutTeam team -> new Team(team.name());
-            case AuthChange.DeleteTeam(var name) -> new Team(name);
-            case AuthChange.ChangeOwnPassword own -> teams.onlyOfUser(own.name());
-            case AuthChange.AddToken add -> teams.onlyOfUser(add.user());
-            case AuthChange.RotateToken rotate -> teams.onlyOfUser(rotate.user());
-            case AuthChange.RevokeToken revoke -> teams.onlyOfUser(revoke.user());
-            // The record names the new roles, which the user's previous team must not see.
-            case AuthChange.SignIn signIn ->
-                signIn.roles().isEmpty() ? teams.onlyOfUser(signIn.name()) : teams.onlyOfRoles(signIn.roles());
-            case AuthChange.Enable _, AuthChange.Disable _, AuthChange.LimitUser _, AuthChange.ExpireTokens _ -> null;
-        };
-    }
-
     private @Nullable Failure putTeam(AuthState authState, AuthChange.PutTeam put) {
         var team = new Team(put.name());
         if (!Team.isName(put.name()) || !put.isNew() && !authState.teams().exists(team)) {
@@ -210,6 +185,10 @@ final class AuthApplier {
             case AuthChange.OfLogins change -> changeLogins(authState, change);
             case AuthChange.Enable enable -> enable(authState, enable);
             case AuthChange.PutTeam put -> putTeam(authState, put);
+            case AuthChange.NarrowTeam(var name, var generated) ->
+                Team.isName(name) && authState.teams().exists(new Team(name))
+                        ? done(TeamChanges.narrow(authState, new Team(name), generated))
+                        : Failure.ROLE_NOT_FOUND;
             case AuthChange.DeleteTeam(var name) ->
                 Team.isName(name) && authState.teams().exists(new Team(name))
                         ? done(TeamChanges.delete(authState, new Team(name)))

@@ -15,6 +15,7 @@ import io.althing.store.command.CommandResult.Failure;
 import io.althing.store.command.EntryResultBudget;
 import io.althing.store.command.MembershipChange;
 import io.althing.store.command.SiteChange;
+import io.althing.store.command.TeamDelegation;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.StoreInvariant;
@@ -145,7 +146,7 @@ final class CommandApplier {
     /// Returns the team that may read the audit record of the current command, or null for none.
     private @Nullable Team auditedTeam(Command command) {
         return switch (command) {
-            case AuthChange change -> AuthApplier.teamOf(pendingState.auth(), change, modules.caller());
+            case AuthChange change -> TeamDelegation.teamOf(pendingState.auth(), change, modules.caller());
             case Command.ModuleRequest request -> modules.teamOf(request);
             case Command.RecordAudit(var action)
             when action.isRefusal() ->

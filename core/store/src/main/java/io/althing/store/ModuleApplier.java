@@ -17,7 +17,6 @@ import io.althing.store.command.GrowthLimit;
 import io.althing.store.command.KeyOperation;
 import io.althing.store.command.ModulePermissions;
 import io.althing.store.command.ModuleResponse;
-import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.UnreadableDataException;
 import io.althing.store.encoding.KeyspaceId;
@@ -274,12 +273,12 @@ final class ModuleApplier implements ModuleWorkspace.CommandScope, ModulePermiss
     }
 
     @Override
-    public List<Bytes> namesOf(long lease) {
-        var names = new ArrayList<Bytes>();
+    public List<RangePermission> ofLease(long lease) {
+        var needed = new ArrayList<RangePermission>();
         for (ModuleWorkspace workspace : workspaces) {
-            names.addAll(workspace.module.namesOf(lease, workspace));
+            needed.addAll(workspace.module.leaseSpace().writing(workspace.module.namesOf(lease, workspace)));
         }
-        return names;
+        return needed;
     }
 
     @Override

@@ -5,7 +5,6 @@ import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.UserPermissions;
 import io.althing.store.command.Command;
 import io.althing.store.command.ModulePermissions;
-import io.althing.store.data.Bytes;
 import io.althing.store.module.StateMachineModule;
 import io.althing.store.module.StateMachineModules;
 import java.util.ArrayList;
@@ -30,12 +29,13 @@ record PublishedPermissions(StateMachineModules modules, StoreView store)
     }
 
     @Override
-    public List<Bytes> namesOf(long lease) {
-        var names = new ArrayList<Bytes>();
+    public List<RangePermission> ofLease(long lease) {
+        var needed = new ArrayList<RangePermission>();
         for (StateMachineModule module : modules.all()) {
-            names.addAll(store.read(module.number(), keys -> module.namesOf(lease, keys)));
+            needed.addAll(
+                    module.leaseSpace().writing(store.read(module.number(), keys -> module.namesOf(lease, keys))));
         }
-        return names;
+        return needed;
     }
 
     @Override

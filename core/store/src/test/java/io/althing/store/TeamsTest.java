@@ -137,6 +137,46 @@ class TeamsTest {
     }
 
     @Test
+    void narrowingKeepsWhatRootHasGrantedAndSurvivesARestart() {
+        grant("shop:writer", "session/", "shared/");
+        done(
+                "shop-boss",
+                new AuthChange.AddRole("shop:ci"),
+                new AuthChange.GrantPermission("shop:ci", permission("session/a")));
+        grant("shop:ci", "extra/");
+        var generated = List.of(
+                permission("session/").withFeatures(List.of("consul")),
+                permission("shop/").withFeatures(List.of("keys")));
+
+        assertThat(as("shop-boss", new AuthChange.NarrowTeam("shop", generated)))
+                .isEqualTo(Failure.PERMISSION_DENIED);
+        done("root", new AuthChange.NarrowTeam("shop", generated));
+        store.close();
+        store = Store.open(home.open(), StateMachineModules.NONE, StoreOptions.TINY);
+
+        assertThat(store.auth().role("shop:writer").rangePermissions())
+                .containsExactly(generated.get(0), permission("shared/"), generated.get(1));
+        assertThat(store.auth().role("shop:ci").rangePermissions())
+                .containsExactly(permission("extra/"), permission("session/a").withFeatures(List.of("consul")));
+        assertThat(mayWrite("shop-app", "session/a")).isTrue();
+        assertThat(as("shop-app", put("session/a", 1, 0))).isEqualTo(Failure.PERMISSION_DENIED);
+    }
+
+    @Test
+    void aFrozenTeamBlocksNoKeyThatOnlyLooksLikeItsName() {
+        done(
+                "root",
+                new AuthChange.GrantPermission(
+                        "shop:writer", permission("/shop/").withFeatures(List.of("zookeeper"))));
+        grant("bank:writer", "/shop/");
+
+        done("root", new AuthChange.AddRole(SHOP.frozenRole()));
+
+        assertThat(mayWrite("bank-app", "/shop/a")).isFalse();
+        done("bank-app", put("/shop/a", 1, 0));
+    }
+
+    @Test
     void anAdministratorChangesNothingOutsideOfTheTeam() {
         done(
                 "root",

@@ -57,8 +57,10 @@ import io.althing.api.v1.GetConfigRequest;
 import io.althing.api.v1.GetConsulKeyRequest;
 import io.althing.api.v1.GetCounterRequest;
 import io.althing.api.v1.GetRedisKeyRequest;
+import io.althing.api.v1.GetRoleRequest;
 import io.althing.api.v1.GetTransactionRequest;
 import io.althing.api.v1.GetZnodeRequest;
+import io.althing.api.v1.GrantPermissionRequest;
 import io.althing.api.v1.ImportZnodesRequest;
 import io.althing.api.v1.Instance;
 import io.althing.api.v1.InstanceHealth;
@@ -69,6 +71,7 @@ import io.althing.api.v1.KeyRead;
 import io.althing.api.v1.KeyTransactionId;
 import io.althing.api.v1.KeyWrite;
 import io.althing.api.v1.ListAuditRequest;
+import io.althing.api.v1.ListBroadPermissionsRequest;
 import io.althing.api.v1.ListCountersRequest;
 import io.althing.api.v1.ListDatacentersRequest;
 import io.althing.api.v1.ListEnvironmentsRequest;
@@ -77,6 +80,7 @@ import io.althing.api.v1.ListInstancesRequest;
 import io.althing.api.v1.ListLimitsRequest;
 import io.althing.api.v1.ListNamespacesRequest;
 import io.althing.api.v1.ListNodesRequest;
+import io.althing.api.v1.ListPermissionFeaturesRequest;
 import io.althing.api.v1.ListResourcesRequest;
 import io.althing.api.v1.ListServicesRequest;
 import io.althing.api.v1.ListSessionsRequest;
@@ -514,6 +518,14 @@ class RbacMatrixTest {
                     "althing.v1.Teams/" + call,
                     new Rule(Needs.ROOT, TeamName.newBuilder().setName("x").build()));
         }
+        rules.put("althing.v1.Roles/Grant", new Rule(Needs.ROOT, GrantPermissionRequest.getDefaultInstance()));
+        rules.put(
+                "althing.v1.Roles/Get",
+                new Rule(Needs.ROOT, GetRoleRequest.newBuilder().setRole("x").build()));
+        rules.put(
+                "althing.v1.Roles/ListFeatures",
+                new Rule(Needs.LOGIN, ListPermissionFeaturesRequest.getDefaultInstance()));
+        rules.put("althing.v1.Roles/ListBroad", new Rule(Needs.ROOT, ListBroadPermissionsRequest.getDefaultInstance()));
         rules.put("althing.v1.Teams/ReadData", new Rule(Needs.ROOT, ReadTeamDataRequest.getDefaultInstance()));
         rules.put("althing.v1.Teams/WriteData", new Rule(Needs.ROOT, WriteTeamDataRequest.getDefaultInstance()));
         rules.put("althing.v1.Teams/List", new Rule(Needs.LOGIN, ListTeamsRequest.getDefaultInstance()));
@@ -1275,7 +1287,7 @@ class RbacMatrixTest {
             case UNDECLARED, UNRECOGNIZED -> Needs.NOTHING;
         };
         if (Set.of("althing/audit/", "the prefix /").contains(policy.getKeys())
-                || method.getFullMethodName().endsWith("Teams/Get")) {
+                || method.getFullMethodName().matches(".*\\.(Teams/Get|Roles/Get|Roles/Grant)")) {
             // Only root has these keys here, and no user is in a team.
             declared = Needs.ROOT;
         } else if (method.getFullMethodName().endsWith("/CancelScheduled")) {

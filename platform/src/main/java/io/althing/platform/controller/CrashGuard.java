@@ -8,6 +8,7 @@ import io.althing.node.CrashNoteFile.Work;
 import io.althing.node.CrashNotes;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
+import io.althing.store.auth.PermissionSpace;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.RangeQuery;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 /// The controllers' thread calls [#run], and another thread calls [#tick].
 public final class CrashGuard {
     private static final System.Logger LOG = System.getLogger(CrashGuard.class.getName());
-    private static final String PREFIX = "althing/crashes/";
+    private static final String PREFIX = PermissionSpace.CRASHES_PREFIX;
     private static final Pattern VALUE = Pattern.compile("version=(-?\\d{1,18}) crashes=(\\d{1,6})");
 
     @Limit(

@@ -4,6 +4,7 @@ import io.althing.platform.ProtocolContext;
 import io.althing.platform.controller.ControllerSpec;
 import io.althing.platform.history.ChangeSource;
 import io.althing.platform.migration.MigrationTarget;
+import io.althing.platform.permission.FeatureNames;
 import io.althing.platform.search.NameSource;
 import io.althing.platform.secret.StoredDataKey;
 import io.althing.platform.settings.ProtocolSetting;
@@ -35,6 +36,13 @@ public interface Feature {
     /// Returns the controllers that do the feature's background work. A member starts them after
     /// [#start]. The simulator runs them without calling [#start].
     default List<ControllerSpec> controllers() {
+        return List.of();
+    }
+
+    /// Declares the names for which this feature checks permissions, so that a permission can be
+    /// restricted to the feature. No other feature may declare one of these names. With the default,
+    /// operators can grant only permissions that apply to all features.
+    default List<FeatureNames> permissionNames() {
         return List.of();
     }
 

@@ -5,6 +5,7 @@ import io.althing.node.Outcome;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.read.ReadPermission;
 import io.althing.platform.search.NameSource.Scope;
+import io.althing.store.auth.PermissionSpace;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.KeyCondition;
@@ -41,12 +42,12 @@ record ClientKeyChanges(Member member) implements ChangeSource.Versioned {
 
     @Override
     public ReadPermission toRead(Bytes name) {
-        return ReadPermission.of(name);
+        return ReadPermission.of(PermissionSpace.KEYS, name);
     }
 
     @Override
     public ReadPermission toWrite(Bytes name) {
-        return ReadPermission.toWrite(name);
+        return ReadPermission.toWrite(PermissionSpace.KEYS, name);
     }
 
     @Override

@@ -52,6 +52,7 @@ final class NativeProtocol implements Protocol, ActivitySource {
                 activity,
                 new LimitsService(member),
                 new LoginsService(context),
+                new RolesService(member),
                 new TeamsService(member, context.userMeters(), features, context.blockingExecutor()),
                 new StandbysService(member),
                 new ChangesService(
@@ -71,6 +72,7 @@ final class NativeProtocol implements Protocol, ActivitySource {
         this.definitions = all.stream().map(BindableService::bindService).toList();
         this.methods = new NativeMethods(definitions);
         Background.scheduleWithFixedDelay(context.timers(), new LeaderRecorder(member), 1, 1, TimeUnit.SECONDS);
+        Background.scheduleWithFixedDelay(context.timers(), new TeamNarrowing(member), 1, 1, TimeUnit.SECONDS);
     }
 
     @Override

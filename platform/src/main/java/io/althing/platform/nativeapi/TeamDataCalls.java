@@ -17,6 +17,7 @@ import io.althing.platform.team.TeamTables;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.Team;
 import io.althing.store.cluster.AuditAction;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.cluster.RequestOrigin;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
@@ -52,7 +53,7 @@ final class TeamDataCalls {
         Team team = Team.checked(request.getName());
         // The client may get each page from another member, so all versions must number the parts alike.
         int level = member.store().membership().featureLevel();
-        List<TeamPart> parts = declarations.parts(team).stream()
+        List<TeamPart> parts = declarations.parts(team, level).stream()
                 .filter(part -> part.existsAt(level))
                 .toList();
         int number = request.getPartNumber();
@@ -128,7 +129,8 @@ final class TeamDataCalls {
     }
 
     private Command ofKeys(Team team, List<TeamPart.StoredRow> rows) {
-        List<TeamPart> parts = declarations.parts(team);
+        // An export from a lower level can have keys that the team no longer owns. Root may still restore them.
+        List<TeamPart> parts = declarations.parts(team, FeatureLevel.SECOND);
         List<KeyOperation> operations = new ArrayList<>();
         var seen = new TreeSet<Bytes>();
         for (TeamPart.StoredRow row : rows) {

@@ -123,7 +123,11 @@ final class TeamsService extends TeamsGrpc.TeamsImplBase {
     }
 
     private CompletableFuture<TeamChange> put(Caller caller, Team team, boolean isNew) {
-        return write(caller, team, declarations.command(team, isNew))
+        return write(
+                        caller,
+                        team,
+                        declarations.command(
+                                team, isNew, member.store().membership().featureLevel()))
                 .thenCompose(
                         change -> isNew ? setDefaultLimits(caller, team) : CompletableFuture.completedFuture(change))
                 .thenCompose(change -> CompletableFuture.allOf(features.stream()

@@ -1,6 +1,7 @@
 package io.althing.platform.read;
 
 import io.althing.store.auth.Caller;
+import io.althing.store.auth.PermissionSpace;
 import io.althing.store.command.Authorizer;
 import io.althing.store.command.CommandResult.Failure;
 import io.althing.store.data.Bytes;
@@ -8,7 +9,8 @@ import io.althing.store.data.KeyRange;
 import org.jspecify.annotations.Nullable;
 
 /// The permission that a caller needs for a read. Roles grant access to ranges of keys, so each
-/// feature maps its objects to keys, such as `topic/NAME` for a topic.
+/// feature maps its objects to keys, such as `topic/NAME` for a topic. The methods without a
+/// [PermissionSpace] are for such keys, which begin with a prefix of their feature.
 @FunctionalInterface
 public interface ReadPermission {
     /// Admits any authenticated user. Use it for a list, whose code must then leave out the entries
@@ -30,6 +32,15 @@ public interface ReadPermission {
         return (authorizer, caller) -> authorizer.checkRead(caller, range);
     }
 
+    static ReadPermission of(PermissionSpace space, Bytes name) {
+        return of(space, KeyRange.single(name));
+    }
+
+    /// Returns a permission that requires read access to every name of a range in a space.
+    static ReadPermission of(PermissionSpace space, KeyRange range) {
+        return (authorizer, caller) -> authorizer.checkRead(caller, space, range);
+    }
+
     /// Returns a permission that requires read access to at least one key of a range. As with
     /// [#ANY_USER], the list must filter its entries itself.
     static ReadPermission partOf(KeyRange range) {
@@ -40,6 +51,10 @@ public interface ReadPermission {
     /// writers need.
     static ReadPermission toWrite(Bytes key) {
         return (authorizer, caller) -> authorizer.checkWrite(caller, KeyRange.single(key));
+    }
+
+    static ReadPermission toWrite(PermissionSpace space, Bytes name) {
+        return (authorizer, caller) -> authorizer.checkWrite(caller, space, KeyRange.single(name));
     }
 
     /// Returns a permission that requires write access to at least one key of a range.

@@ -12,6 +12,7 @@ import io.althing.platform.read.OwnState;
 import io.althing.platform.read.ReadPermission;
 import io.althing.platform.read.ReadQueue;
 import io.althing.store.auth.Caller;
+import io.althing.store.auth.PermissionSpace;
 import io.althing.store.auth.Team;
 import io.althing.store.command.RangeQuery;
 import io.althing.store.data.Bytes;
@@ -79,7 +80,10 @@ public final class SearchService extends SearchGrpc.SearchImplBase {
     private static final int WAITING_MAX = 32;
 
     private static final List<NameSource> OF_CLUSTER = List.of(
-            new NameSource("key", SearchService::keys, (scope, key) -> scope.may(ReadPermission.of(key))),
+            new NameSource(
+                    "key",
+                    SearchService::keys,
+                    (scope, key) -> scope.may(ReadPermission.of(PermissionSpace.KEYS, key))),
             ofRoot("user", scope -> scope.store().auth().users().keySet()),
             ofRoot("role", scope -> scope.store().auth().roles().keySet()));
 

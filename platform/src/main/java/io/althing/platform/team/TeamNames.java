@@ -1,5 +1,6 @@
 package io.althing.platform.team;
 
+import io.althing.platform.permission.FeatureNames;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.RangePermission.Access;
 import io.althing.store.auth.Team;
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// end makes it a prefix. For example, `topic/{team}-*` gives the team `shop` the topic
 /// `shop-orders`. The name of a team has only letters and digits, so `{team}` must be followed by
 /// another character, or end the key. Otherwise `shop` would get the names of `shopping`.
+///
+/// Each permission applies only to the feature that has declared its key in [FeatureNames]. If no
+/// feature has, it applies to the feature of this declaration.
 public final class TeamNames {
 
     /// The declaration of a feature or protocol that has made none. Teams get nothing there.
@@ -33,10 +37,7 @@ public final class TeamNames {
 
     private record Grant(String pattern, Use use) {
         KeyRange range(Team team) {
-            String key = pattern.replace(TEAM, team.name());
-            return key.endsWith("*")
-                    ? KeyRange.prefix(Bytes.utf8(key.substring(0, key.length() - 1)))
-                    : KeyRange.single(Bytes.utf8(key));
+            return FeatureNames.rangeOf(pattern.replace(TEAM, team.name()));
         }
 
         boolean isOwned() {

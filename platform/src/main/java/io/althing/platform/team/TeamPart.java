@@ -44,7 +44,7 @@ public interface TeamPart {
 
     /// Returns the parts of a team in the order of a restore.
     ///
-    /// @param names the permission keys that the team owns, each of which is also a key of etcd
+    /// @param names the ranges of etcd's keys that the team owns
     static List<TeamPart> all(List<KeyRange> names, List<TeamTables> machines) {
         List<TeamPart> parts = new ArrayList<>();
         KeyRange last = null;

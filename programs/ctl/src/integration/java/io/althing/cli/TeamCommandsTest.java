@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.cli.CliRunner.Ran;
 import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.Polling;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /// The life of a team through `ctl`.
@@ -66,6 +69,60 @@ class TeamCommandsTest {
                     .contains("protocol zookeeper: Connect with the chroot /shop", "topic/shop%*");
             assertThat(ok(ann, "audit")).contains("team.add", "role.grant").doesNotContain("bob", "bank:");
             checkOperator(root);
+        }
+    }
+
+    @Test
+    void theRolesOfAnOlderTeamAreNarrowedOnceTheClusterHasLevelThree() {
+        var level = new AtomicInteger(2);
+        try (TestCluster cluster = TestCluster.inJvm(1, "--bcrypt-cost=4", "--kubernetes-controllers=none")
+                .withFlags(_ -> List.of("--feature-level-max=" + level.get()))
+                .startAll()
+                .enableAuthentication("secret")) {
+            CliRunner root =
+                    CliRunner.of(cluster).with("ALTHING_PASSWORD", "secret").as("root");
+            for (String command : List.of(
+                    "team add shop",
+                    "user add ann:secret",
+                    "user grant-role ann shop:admin",
+                    "role grant-permission shop:admin read --prefix shared/",
+                    "put agent/a secret",
+                    "put shared/a open",
+                    "put key/shop/a root")) {
+                ok(root, command);
+            }
+            CliRunner ann =
+                    CliRunner.of(cluster).with("ALTHING_PASSWORD", "secret").as("ann");
+            ok(ann, "role add shop:ci");
+            ok(ann, "role grant-permission shop:ci write --prefix session/");
+            ok(ann, "put session/a hole");
+            assertThat(refused(root, "role grant-permission shop:ci read --prefix a --feature keys"))
+                    .contains("needs feature level 3");
+
+            level.set(3);
+            cluster.stop(0);
+            cluster.restart(0);
+            cluster.awaitServing(0);
+            Polling.await(
+                    "the narrowed roles",
+                    () -> root.run("role", "get", "shop:ci").out().contains("consul"));
+
+            for (String command : List.of("put session/a hole", "del session/a", "get agent/a", "get key/shop/a")) {
+                assertThat(refused(ann, command)).as(command).contains("denied");
+            }
+            ok(ann, "put shop/a own");
+            ok(ann, "get shared/a");
+            ok(ann, "role grant-permission shop:ci write --prefix shop/ci/");
+            ok(ann, "role grant-permission shop:ci read --prefix agent/");
+            assertThat(refused(ann, "role grant-permission shop:ci read --prefix agent/ --feature keys,consul"))
+                    .contains("does not have");
+            assertThat(ok(ann, "role get shop:ci"))
+                    .containsPattern("agent/\\) +consul\n")
+                    .containsPattern("shop/ci/\\) +coordination,keys");
+            assertThat(ok(root, "audit --team shop")).contains("restricted to their features");
+            ok(root, "team delete-data shop --yes");
+            assertThat(ok(root, "get key/shop/a")).contains("root");
+            assertThat(refused(root, "get shop/a")).contains("no key");
         }
     }
 

@@ -1,12 +1,12 @@
 package io.althing.cli;
 
 import io.althing.cli.command.Subcommand;
-import io.althing.cli.diagnostics.CheckCommands;
 import io.althing.cli.diagnostics.DoctorCommand;
 import io.althing.cli.diagnostics.KubeconfigCommand;
 import io.althing.cli.diagnostics.ProtocolsCommand;
 import io.althing.cli.diagnostics.SlowCommand;
 import io.althing.cli.diagnostics.TopCommand;
+import io.althing.cli.diagnostics.check.CheckCommands;
 import java.util.List;
 
 /// Lists the commands that inspect a cluster and its members, such as `doctor` and `top`.

@@ -135,6 +135,11 @@ record CoreScenario(Recording log) {
                                 "shop", true, List.of(permission(FOLDER)), List.of(permission(FOLDER)), List.of()),
                         new AuthChange.PutTeam("bank", true, List.of(), List.of(), List.of()),
                         new AuthChange.DeleteTeam("bank"),
+                        new AuthChange.NarrowTeam(
+                                "shop", List.of(permission(FOLDER).withFeatures(List.of("keys")))),
+                        new AuthChange.GrantPermission(
+                                "shop:reader",
+                                permission(KeyRange.prefix(utf8("topic/shop-"))).withFeatures(List.of("messaging"))),
                         new AuthChange.Disable(),
                         enable,
                         new Command.RecordAudit(new AuditAction("snapshot.save", "cluster", "an example")))

@@ -6,6 +6,7 @@ import io.althing.raft.RaftRole;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.cluster.MemberRecord;
 import io.althing.store.cluster.MembershipState;
+import io.althing.store.command.AuthChange;
 import io.althing.store.command.Command;
 import io.althing.store.command.MembershipChange;
 import io.althing.store.command.ModuleRejection;
@@ -107,7 +108,11 @@ public final class FeatureGate {
                 }
                 yield refusal;
             }
-
+            case AuthChange change
+            when change.featureLevel() > membershipState.featureLevel() ->
+                new ModuleRejection("a permission that names its features needs feature level " + change.featureLevel()
+                        + " and the cluster uses " + membershipState.featureLevel()
+                        + ": upgrade all members first, or raise their --feature-level-max; `ctl doctor` names them");
             default -> null;
         };
     }

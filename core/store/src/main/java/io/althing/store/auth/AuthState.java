@@ -224,7 +224,7 @@ public final class AuthState {
                 isDerived ? roles : List.of());
     }
 
-    private @Nullable KeyRangeSet frozenNames() {
+    private @Nullable GrantedRanges frozenNames() {
         return hasFrozenTeams ? teams().frozenNames() : null;
     }
 

@@ -1,6 +1,7 @@
 package io.althing.store.auth;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
 
@@ -21,6 +22,28 @@ public final class TeamChanges {
             roles.put(role.name(), role.withMissing(permissions.apply(rank)));
         }
         return auth.changed(auth.users(), roles);
+    }
+
+    /// Gives features to those permissions of the team's three roles that were generated without
+    /// them. The team's further roles lose what the team loses. Returns the same state if there are
+    /// no such permissions.
+    ///
+    /// @param generated the permissions that a new team of this name gets. Only their ranges and
+    ///     features count
+    public static AuthState narrow(AuthState auth, Team team, List<RangePermission> generated) {
+        var features = new TreeMap<RangePermission, List<String>>(RangePermission.BY_RANGE);
+        generated.forEach(each -> features.put(each, each.features()));
+        var roles = new TreeMap<>(auth.roles());
+        for (Team.Rank rank : Team.Rank.values()) {
+            roles.computeIfPresent(
+                    team.role(rank),
+                    (_, role) -> role.withPermissions(role.rangePermissions().stream()
+                            .map(each -> each.features().isEmpty()
+                                    ? each.withFeatures(features.getOrDefault(each, List.of()))
+                                    : each)
+                            .toList()));
+        }
+        return roles.equals(auth.roles()) ? auth : trimRoles(auth, auth.changed(auth.users(), roles), team);
     }
 
     /// Returns the state without the team's roles, and without the users who had no other roles.
@@ -54,13 +77,14 @@ public final class TeamChanges {
     /// Removes from the team's further roles what the team has just lost.
     public static AuthState trimRoles(AuthState before, AuthState after, Team team) {
         UserPermissions had = before.teams().permissions(team);
-        UserPermissions has = after.teams().permissions(team);
+        var narrowing = after.teams().narrowing(team);
         var roles = new TreeMap<>(after.roles());
         for (UserRole role : after.teams().roles(team)) {
             List<RangePermission> kept = role.rangePermissions().stream()
-                    .filter(each -> has.includes(each) || !had.includes(each))
+                    .map(each -> had.covers(each) ? narrowing.apply(each) : each)
+                    .filter(Objects::nonNull)
                     .toList();
-            roles.put(role.name(), new UserRole(role.name(), kept, role.limits(), role.derivation(), role.teamId()));
+            roles.put(role.name(), role.withPermissions(kept));
         }
         return roles.equals(after.roles()) ? after : after.changed(after.users(), roles);
     }

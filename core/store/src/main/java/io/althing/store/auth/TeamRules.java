@@ -1,11 +1,11 @@
 package io.althing.store.auth;
 
-import io.althing.store.data.KeyRange;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -90,12 +90,39 @@ public final class TeamRules {
 
     /// Returns all that a team has: the permissions of its three roles together.
     public UserPermissions permissions(Team team) {
-        List<RangePermission> all = Stream.of(Team.Rank.values())
+        return new UserPermissions(
+                false, GrantedRanges.of(grantedTo(team)), UserLimits.NONE, team.ownRole(), List.of());
+    }
+
+    /// Returns the permissions of a team's three roles.
+    public List<RangePermission> grantedTo(Team team) {
+        return Stream.of(Team.Rank.values())
                 .map(rank -> auth.role(team.role(rank)))
                 .filter(Objects::nonNull)
                 .flatMap(role -> role.rangePermissions().stream())
                 .toList();
-        return new UserPermissions(false, GrantedRanges.of(all), UserLimits.NONE, team.ownRole(), List.of());
+    }
+
+    /// Returns a function that restricts a permission to the features in which a team has it. The
+    /// function returns null if the team has the permission in no feature.
+    public Function<RangePermission, @Nullable RangePermission> narrowing(Team team) {
+        UserPermissions has = permissions(team);
+        List<RangePermission> granted = grantedTo(team);
+        return wanted -> {
+            if (has.covers(wanted)) {
+                return wanted;
+            }
+            Stream<String> candidates = !wanted.features().isEmpty()
+                    ? wanted.features().stream()
+                    : granted.stream()
+                            .filter(each -> each.range().overlaps(wanted.range()))
+                            .flatMap(each -> each.features().stream());
+            List<String> features = candidates
+                    .distinct()
+                    .filter(feature -> has.covers(wanted.withFeatures(List.of(feature))))
+                    .toList();
+            return features.isEmpty() ? null : wanted.withFeatures(features);
+        };
     }
 
     /// Returns the teams of which a caller is an administrator.
@@ -221,18 +248,16 @@ public final class TeamRules {
 
     /// Returns the names of all frozen teams. These are the ranges that a team may write, except
     /// for those that do not contain its name, which it shares with others.
-    KeyRangeSet frozenNames() {
-        List<KeyRange> names = new ArrayList<>();
+    GrantedRanges frozenNames() {
+        List<RangePermission> names = new ArrayList<>();
         for (Team team : all().stream().filter(this::isFrozen).toList()) {
             var own = Pattern.compile("(?<![a-z0-9])" + team.name() + "(?![a-z0-9])");
             roles(team).stream()
                     .filter(role -> team.isBuiltIn(role.name()))
                     .flatMap(role -> role.rangePermissions().stream())
-                    .filter(each -> each.access().includesWrite())
-                    .map(RangePermission::range)
-                    .filter(range -> own.matcher(range.from().toString()).find())
+                    .filter(each -> own.matcher(each.range().from().toString()).find())
                     .forEach(names::add);
         }
-        return new KeyRangeSet(names);
+        return GrantedRanges.of(names);
     }
 }

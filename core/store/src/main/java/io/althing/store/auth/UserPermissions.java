@@ -2,6 +2,7 @@ package io.althing.store.auth;
 
 import io.althing.store.data.KeyRange;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The permissions and limits of one user, from all its roles.
@@ -15,7 +16,7 @@ public final class UserPermissions {
     private final long account;
 
     /// The names of frozen teams, which only root may write; null if no team is frozen.
-    private final @Nullable KeyRangeSet frozen;
+    private final @Nullable GrantedRanges frozen;
 
     /// All roles of the user if one of them is derived and `ranges` is still empty. Otherwise the
     /// list is empty.
@@ -32,7 +33,7 @@ public final class UserPermissions {
     }
 
     private UserPermissions(
-            UserPermissions known, GrantedRanges granted, List<UserRole> unresolved, @Nullable KeyRangeSet frozen) {
+            UserPermissions known, GrantedRanges granted, List<UserRole> unresolved, @Nullable GrantedRanges frozen) {
         this.isRoot = known.isRoot;
         this.limits = known.limits;
         this.payer = known.payer;
@@ -46,7 +47,7 @@ public final class UserPermissions {
         return new UserPermissions(this, granted, List.of(), frozen);
     }
 
-    UserPermissions withoutWrites(@Nullable KeyRangeSet names) {
+    UserPermissions withoutWrites(@Nullable GrantedRanges names) {
         return names == null ? this : new UserPermissions(this, ranges, unresolved, names);
     }
 
@@ -71,41 +72,55 @@ public final class UserPermissions {
         return account;
     }
 
-    /// Returns whether the user has at least the given permission, for its whole range.
-    public boolean includes(RangePermission permission) {
-        return (!permission.access().includesRead() || mayRead(permission.range()))
-                && (!permission.access().includesWrite() || mayWrite(permission.range()));
+    /// Returns whether the user has a permission that a request needs, for its whole range.
+    public boolean includes(RangePermission needed) {
+        return includes(needed.neededSpace(), needed.access(), needed.range());
     }
 
-    /// Whether every key of the range may be read.
-    public boolean mayRead(KeyRange range) {
-        return isRoot || ranges.reads().includes(range);
+    /// Returns whether the user has all that a role would gain from a permission.
+    public boolean covers(RangePermission granted) {
+        return Stream.of(PermissionSpace.values())
+                .allMatch(space ->
+                        granted.rangesIn(space).stream().allMatch(range -> includes(space, granted.access(), range)));
     }
 
-    /// Whether at least one key of the range may be read. The range must not be empty.
-    public boolean mayReadPartOf(KeyRange range) {
-        return isRoot || ranges.reads().overlaps(range);
+    private boolean includes(PermissionSpace space, RangePermission.Access access, KeyRange range) {
+        return (!access.includesRead() || mayRead(space, range)) && (!access.includesWrite() || mayWrite(space, range));
     }
 
-    /// Whether at least one key of the range may be written. The range must not be empty.
-    public boolean mayWritePartOf(KeyRange range) {
-        return isRoot || ranges.writes().overlaps(range);
+    /// Whether every name of the range may be read.
+    public boolean mayRead(PermissionSpace space, KeyRange range) {
+        return isRoot || ranges.reads(space).includes(range);
     }
 
-    /// Whether every key of the range may be written.
-    public boolean mayWrite(KeyRange range) {
+    /// Whether at least one name of the range may be read. The range must not be empty.
+    public boolean mayReadPartOf(PermissionSpace space, KeyRange range) {
+        return isRoot || ranges.reads(space).overlaps(range);
+    }
+
+    /// Whether at least one name of the range may be written. The range must not be empty.
+    public boolean mayWritePartOf(PermissionSpace space, KeyRange range) {
+        return isRoot || ranges.writes(space).overlaps(range);
+    }
+
+    /// Whether every name of the range may be written.
+    public boolean mayWrite(PermissionSpace space, KeyRange range) {
         return isRoot
-                || ranges.writes().includes(range) && (frozen == null || range.isEmpty() || !frozen.overlaps(range));
+                || ranges.writes(space).includes(range)
+                        && (frozen == null
+                                || range.isEmpty()
+                                || !frozen.writes(space).overlaps(range));
     }
 
-    /// Works like [#mayWrite], but ignores that the names of a frozen team are read-only for now.
-    /// The ordinary roles of a user count even if its derived roles are not loaded.
+    /// Works like [#mayWrite] for [PermissionSpace#PREFIXED], but ignores that the names of a frozen
+    /// team are read-only for now. The ordinary roles of a user count even if its derived roles are
+    /// not loaded.
     public boolean isGrantedWrite(KeyRange range) {
         return isRoot
-                || ranges.writes().includes(range)
+                || ranges.writes(PermissionSpace.PREFIXED).includes(range)
                 || unresolved.stream()
                         .anyMatch(role -> GrantedRanges.of(role.rangePermissions())
-                                .writes()
+                                .writes(PermissionSpace.PREFIXED)
                                 .includes(range));
     }
 }

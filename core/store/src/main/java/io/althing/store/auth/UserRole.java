@@ -9,7 +9,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// A named set of permissions. The permissions are sorted by key range, and each range occurs at
-/// most once.
+/// most once, with all the features to which it applies.
 ///
 /// @param limits the limits that apply separately to each user with this role
 /// @param derivation says where further permissions of this role are stored; null if it has none
@@ -38,6 +38,7 @@ public record UserRole(
                 out.writeByte(each.access().ordinal())
                         .writeBytes(each.range().from())
                         .writeBytes(to == null ? Bytes.EMPTY : to);
+                each.features().forEach(out::writeText);
             }
             return new Derivation(module, User.digest(out.toByteArray()));
         }
@@ -54,6 +55,10 @@ public record UserRole(
 
     public UserRole withLimits(UserLimits next) {
         return new UserRole(name, rangePermissions, next, derivation, teamId);
+    }
+
+    UserRole withPermissions(List<RangePermission> next) {
+        return new UserRole(name, next, limits, derivation, teamId);
     }
 
     /// Returns the role with this permission, which replaces the one for the same range.

@@ -65,11 +65,16 @@ final class AuditActions {
             case AuthChange.AddRole(var name) -> new AuditAction("role.add", name, "");
             case AuthChange.DeleteRole(var name) -> new AuditAction("role.delete", name, "");
             case AuthChange.GrantPermission(var role, var rangePermission) ->
-                new AuditAction("role.grant", role, access(rangePermission) + " " + range(rangePermission.range()));
+                new AuditAction(
+                        "role.grant",
+                        role,
+                        access(rangePermission) + " " + range(rangePermission.range()) + features(rangePermission));
             case AuthChange.RevokePermission(var role, var range) -> new AuditAction("role.revoke", role, range(range));
             case AuthChange.LimitUser(var name, var change) -> new AuditAction("user.limit", name, limits(change));
             case AuthChange.LimitRole(var name, var change) -> new AuditAction("role.limit", name, limits(change));
             case AuthChange.PutTeam team -> new AuditAction(team.isNew() ? "team.add" : "team.update", team.name(), "");
+            case AuthChange.NarrowTeam team ->
+                new AuditAction("team.update", team.name(), "permissions restricted to their features");
             case AuthChange.DeleteTeam(var name) -> new AuditAction("team.delete", name, "");
         };
     }
@@ -123,6 +128,10 @@ final class AuditActions {
 
     private static String name(MemberAlarm memberAlarm) {
         return memberAlarm.kind().name();
+    }
+
+    private static String features(RangePermission permission) {
+        return permission.features().isEmpty() ? "" : " in " + String.join(", ", permission.features());
     }
 
     private static String access(RangePermission rangePermission) {

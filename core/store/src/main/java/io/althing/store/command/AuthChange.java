@@ -3,13 +3,30 @@ package io.althing.store.command;
 import io.althing.store.auth.AccessToken;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.UserLimits;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// A command that changes users or roles, or switches authentication on or off. While
 /// authentication is on, [Authorizer] decides who may send each of them.
 public sealed interface AuthChange extends Command {
+    /// Returns the lowest feature level at which every member understands this change.
+    default int featureLevel() {
+        boolean namesFeatures = switch (this) {
+            case GrantPermission(var _, var permission) ->
+                !permission.features().isEmpty();
+            case PutTeam team ->
+                Stream.of(team.ofAdmins(), team.ofWriters(), team.ofReaders())
+                        .flatMap(List::stream)
+                        .anyMatch(each -> !each.features().isEmpty());
+            case NarrowTeam _ -> true;
+            default -> false;
+        };
+        return namesFeatures ? FeatureLevel.THIRD : FeatureLevel.FIRST;
+    }
+
     /// Switches authentication on.
     ///
     /// @param tokenKey a random secret for signing tokens, chosen by the member that proposes the
@@ -85,6 +102,10 @@ public sealed interface AuthChange extends Command {
             List<RangePermission> ofWriters,
             List<RangePermission> ofReaders)
             implements AuthChange {}
+
+    /// Restricts the generated permissions of a team from feature level 1 or 2 to their features; see
+    /// [io.althing.store.auth.TeamChanges#narrow].
+    record NarrowTeam(String name, List<RangePermission> generated) implements AuthChange {}
 
     /// Deletes all roles of a team, and the users who have no other roles. The team's data stays.
     record DeleteTeam(String name) implements AuthChange {}

@@ -30,6 +30,7 @@ final class AuthChangeCodec {
     private static final int SIGN_IN = 105;
     private static final int PUT_TEAM = 90;
     private static final int DELETE_TEAM = 91;
+    private static final int NARROW_TEAM = 92;
 
     private AuthChangeCodec() {}
 
@@ -63,6 +64,8 @@ final class AuthChangeCodec {
                     out.writeList(permissions, CommandFields::write);
                 }
             }
+            case AuthChange.NarrowTeam(var name, var generated) ->
+                out.writeByte(NARROW_TEAM).writeText(name).writeList(generated, CommandFields::write);
             case AuthChange.DeleteTeam(var name) -> out.writeByte(DELETE_TEAM).writeText(name);
         }
     }
@@ -119,6 +122,7 @@ final class AuthChangeCodec {
                         in.readList(CommandFields::readPermission),
                         in.readList(CommandFields::readPermission),
                         in.readList(CommandFields::readPermission));
+            case NARROW_TEAM -> new AuthChange.NarrowTeam(in.readText(), in.readList(CommandFields::readPermission));
             case DELETE_TEAM -> new AuthChange.DeleteTeam(in.readText());
             default -> throw new IllegalArgumentException("unknown kind of command: " + kind);
         };

@@ -1,10 +1,14 @@
 package io.althing.store.command;
 
+import static io.althing.store.auth.PermissionSpace.KEYS;
+import static io.althing.store.auth.PermissionSpace.PREFIXED;
+
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.DerivedNames;
 import io.althing.store.auth.LeaseOwner;
 import io.althing.store.auth.LoginProof;
+import io.althing.store.auth.PermissionSpace;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.User;
 import io.althing.store.auth.UserPermissions;
@@ -69,26 +73,38 @@ public final class Authorizer {
         return new Authorizer(authState, _ -> List.of(), _ -> "", ModulePermissions.NONE);
     }
 
-    /// Returns null if the caller may read the whole range, and otherwise the reason for the
-    /// refusal.
+    /// Returns null if the caller may read the whole range of a space, and otherwise the reason for
+    /// the refusal.
+    public @Nullable Failure checkRead(Caller caller, PermissionSpace space, KeyRange range) {
+        return authorize(caller, granted -> allowsName(caller, range, name -> granted.mayRead(space, name)));
+    }
+
+    /// Returns null if the caller may write the whole range of a space, and otherwise the reason for
+    /// the refusal.
+    public @Nullable Failure checkWrite(Caller caller, PermissionSpace space, KeyRange range) {
+        return authorize(caller, granted -> allowsName(caller, range, name -> granted.mayWrite(space, name)));
+    }
+
+    /// Checks that the caller may read a range of names whose prefix identifies their feature.
     public @Nullable Failure checkRead(Caller caller, KeyRange range) {
-        return authorize(caller, granted -> allowsName(caller, range, granted::mayRead));
+        return checkRead(caller, PREFIXED, range);
     }
 
-    /// Returns null if the caller may write the whole range, and otherwise the reason for the
-    /// refusal.
+    /// Checks that the caller may write a range of names whose prefix identifies their feature.
     public @Nullable Failure checkWrite(Caller caller, KeyRange range) {
-        return authorize(caller, granted -> allowsName(caller, range, granted::mayWrite));
+        return checkWrite(caller, PREFIXED, range);
     }
 
-    /// Checks that the caller may read at least one key of the range. The range must not be empty.
+    /// Checks that the caller may read at least one name of a prefixed range, which must not be
+    /// empty.
     public @Nullable Failure checkReadPartOf(Caller caller, KeyRange range) {
-        return authorize(caller, userPermissions -> userPermissions.mayReadPartOf(range));
+        return authorize(caller, userPermissions -> userPermissions.mayReadPartOf(PREFIXED, range));
     }
 
-    /// Checks that the caller may write at least one key of the range. The range must not be empty.
+    /// Checks that the caller may write at least one name of a prefixed range, which must not be
+    /// empty.
     public @Nullable Failure checkWritePartOf(Caller caller, KeyRange range) {
-        return authorize(caller, userPermissions -> userPermissions.mayWritePartOf(range));
+        return authorize(caller, userPermissions -> userPermissions.mayWritePartOf(PREFIXED, range));
     }
 
     /// Checks that the caller may execute an operation on the keys of clients.
@@ -140,7 +156,7 @@ public final class Authorizer {
                 caller,
                 userPermissions -> userPermissions.isRoot()
                         || isOwn
-                        || (user == null || !namesOf(leaseId).isEmpty())
+                        || (user == null || !neededFor(leaseId).isEmpty())
                                 && allowsLease(caller, userPermissions, leaseId));
     }
 
@@ -149,7 +165,7 @@ public final class Authorizer {
         return authorize(
                 caller,
                 userPermissions -> leaseKeys.apply(leaseId).stream()
-                        .allMatch(key -> userPermissions.mayRead(KeyRange.single(key))));
+                        .allMatch(key -> userPermissions.mayRead(KEYS, KeyRange.single(key))));
     }
 
     public boolean isInTeam(Caller caller) {
@@ -345,15 +361,15 @@ public final class Authorizer {
     private boolean allows(Caller caller, UserPermissions userPermissions, KeyOperation keyOperation) {
         return userPermissions.isRoot()
                 || switch (keyOperation) {
-                    case RangeQuery query -> userPermissions.mayRead(query.range());
+                    case RangeQuery query -> userPermissions.mayRead(KEYS, query.range());
                     case Command.Put put -> allowsPut(caller, userPermissions, put);
                     case Command.DeleteRange delete ->
-                        userPermissions.mayWrite(delete.range())
-                                && (!delete.returnPrevious() || userPermissions.mayRead(delete.range()));
+                        userPermissions.mayWrite(KEYS, delete.range())
+                                && (!delete.returnPrevious() || userPermissions.mayRead(KEYS, delete.range()));
                     case Command.Transaction transaction ->
                         transaction.keyConditions().stream()
                                         .map(KeyCondition::range)
-                                        .allMatch(userPermissions::mayRead)
+                                        .allMatch(range -> userPermissions.mayRead(KEYS, range))
                                 && transaction.success().stream()
                                         .allMatch(each -> allows(caller, userPermissions, each))
                                 && transaction.failure().stream()
@@ -363,7 +379,7 @@ public final class Authorizer {
 
     private boolean allows(Caller caller, List<UserPermissions> granted, int module, RangePermission needed) {
         return allowsName(caller, needed.range(), range -> {
-            var permission = new RangePermission(needed.access(), range);
+            var permission = new RangePermission(needed.access(), range, needed.features());
             return granted.stream().anyMatch(each -> modulePermissions.isGranted(module, permission, each));
         });
     }
@@ -378,8 +394,8 @@ public final class Authorizer {
     /// with all its keys.
     private boolean allowsPut(Caller caller, UserPermissions userPermissions, Command.Put put) {
         KeyRange key = KeyRange.single(put.key());
-        return userPermissions.mayWrite(key)
-                && (!put.returnPrevious() || userPermissions.mayRead(key))
+        return userPermissions.mayWrite(KEYS, key)
+                && (!put.returnPrevious() || userPermissions.mayRead(KEYS, key))
                 && (put.lease() == 0 || allowsLease(caller, userPermissions, put.lease()));
     }
 
@@ -388,17 +404,18 @@ public final class Authorizer {
         if (userPermissions.isRoot() || LeaseOwner.decode(owner).is(authState, caller)) {
             return true;
         }
-        List<Bytes> names = namesOf(leaseId);
-        return (owner.isEmpty() || !names.isEmpty())
-                && names.stream()
-                        .allMatch(name -> allowsName(caller, KeyRange.single(name), userPermissions::mayWrite));
+        List<RangePermission> needed = neededFor(leaseId);
+        return (owner.isEmpty() || !needed.isEmpty())
+                && needed.stream()
+                        .allMatch(each -> allowsName(
+                                caller, each.range(), name -> userPermissions.mayWrite(each.neededSpace(), name)));
     }
 
-    /// Returns the names that protect a lease: the keys of clients that are attached to it, and the
-    /// names that modules report for it.
-    private List<Bytes> namesOf(long leaseId) {
-        List<Bytes> names = new ArrayList<>(leaseKeys.apply(leaseId));
-        names.addAll(modulePermissions.namesOf(leaseId));
-        return names;
+    /// Returns the permissions that protect a lease: those for the keys of clients that are attached
+    /// to it, and for the names that modules report for it.
+    private List<RangePermission> neededFor(long leaseId) {
+        List<RangePermission> needed = new ArrayList<>(KEYS.writing(leaseKeys.apply(leaseId)));
+        needed.addAll(modulePermissions.ofLease(leaseId));
+        return needed;
     }
 }

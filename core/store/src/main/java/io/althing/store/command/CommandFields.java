@@ -7,10 +7,14 @@ import io.althing.store.data.ByteWriter;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.Flags;
 import io.althing.store.data.KeyRange;
+import java.util.List;
 
 /// Encodes and decodes fields that several commands share, or that occur both in the log and in the
 /// engine's meta column.
 public final class CommandFields {
+    /// Begins a permission that has features. Other permissions begin with their kind of access.
+    private static final int FEATURES_FOLLOW = 64;
+
     private CommandFields() {}
 
     static void write(ByteWriter out, MemberAlarm memberAlarm) {
@@ -22,12 +26,22 @@ public final class CommandFields {
     }
 
     public static void write(ByteWriter out, RangePermission rangePermission) {
+        if (!rangePermission.features().isEmpty()) {
+            out.writeByte(FEATURES_FOLLOW).writeList(rangePermission.features(), ByteWriter::writeText);
+        }
         out.writeByte(rangePermission.access().ordinal());
         write(out, rangePermission.range());
     }
 
     public static RangePermission readPermission(ByteReader in) {
-        return new RangePermission(Flags.readEnum(RangePermission.Access.values(), in), readRange(in));
+        int first = in.readByte();
+        List<String> features = first == FEATURES_FOLLOW ? in.readList(ByteReader::readText) : List.of();
+        int ordinal = first == FEATURES_FOLLOW ? in.readByte() : first;
+        RangePermission.Access[] kinds = RangePermission.Access.values();
+        if (ordinal < 0 || ordinal >= kinds.length || first == FEATURES_FOLLOW && features.isEmpty()) {
+            throw new IllegalArgumentException("unknown kind of permission: " + ordinal);
+        }
+        return new RangePermission(kinds[ordinal], readRange(in), features);
     }
 
     static void write(ByteWriter out, KeyRange range) {

@@ -3,7 +3,6 @@ package io.althing.store.command;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.UserPermissions;
-import io.althing.store.data.Bytes;
 import java.util.List;
 
 /// Tells the [Authorizer] which permissions the state machine modules require. The answers can
@@ -17,7 +16,7 @@ public interface ModulePermissions {
         }
 
         @Override
-        public List<Bytes> namesOf(long lease) {
+        public List<RangePermission> ofLease(long lease) {
             return List.of();
         }
     };
@@ -31,9 +30,8 @@ public interface ModulePermissions {
         return granted.includes(needed);
     }
 
-    /// Returns the names, from all modules, for which a caller needs write permission to end the
-    /// lease.
-    List<Bytes> namesOf(long lease);
+    /// Returns the permissions, from all modules, that a caller needs to end the lease.
+    List<RangePermission> ofLease(long lease);
 
     /// Returns whether [io.althing.store.auth.DerivedNames] applies. It does not apply to commands
     /// at feature level 1.

@@ -58,10 +58,47 @@ public final class TeamDelegation {
                             AuthChange.LimitUser _,
                             AuthChange.LimitRole _,
                             AuthChange.PutTeam _,
+                            AuthChange.NarrowTeam _,
                             AuthChange.DeleteTeam _,
                             // The authorizer has rules of its own for these.
                             AuthChange.OfLogins _ -> false;
                 };
+    }
+
+    /// Returns the team that a change concerns, or null if it concerns none or several.
+    public static @Nullable Team teamOf(AuthState auth, AuthChange command, Caller caller) {
+        TeamRules teams = auth.teams();
+        return switch (command) {
+            case AuthChange.AddUser(var name, var _) -> teams.isUnrestricted(caller) ? null : teams.ofName(name);
+            case AuthChange.DeleteUser(var name) -> teams.onlyOfUser(name);
+            case AuthChange.ChangePassword(var name, var _) -> teams.onlyOfUser(name);
+            case AuthChange.GrantRole(var _, var role) -> teams.ofRole(role);
+            case AuthChange.RevokeRole(var _, var role) -> teams.ofRole(role);
+            case AuthChange.AddRole(var role) -> teams.ofRole(role);
+            case AuthChange.DeleteRole(var role) -> teams.ofRole(role);
+            case AuthChange.GrantPermission(var role, var _) -> teams.ofRole(role);
+            case AuthChange.RevokePermission(var role, var _) -> teams.ofRole(role);
+            case AuthChange.LimitRole(var role, var _) -> teams.ofRole(role);
+            case AuthChange.PutTeam team -> new Team(team.name());
+            case AuthChange.NarrowTeam team -> new Team(team.name());
+            case AuthChange.DeleteTeam(var name) -> new Team(name);
+            case AuthChange.ChangeOwnPassword own -> teams.onlyOfUser(own.name());
+            case AuthChange.AddToken add -> teams.onlyOfUser(add.user());
+            case AuthChange.RotateToken rotate -> teams.onlyOfUser(rotate.user());
+            case AuthChange.RevokeToken revoke -> teams.onlyOfUser(revoke.user());
+            // The record names the new roles, which the user's previous team must not see.
+            case AuthChange.SignIn signIn ->
+                signIn.roles().isEmpty() ? teams.onlyOfUser(signIn.name()) : teams.onlyOfRoles(signIn.roles());
+            case AuthChange.Enable _, AuthChange.Disable _, AuthChange.LimitUser _, AuthChange.ExpireTokens _ -> null;
+        };
+    }
+
+    /// Restricts an administrator's grant to the features in which its team has that permission.
+    public static AuthChange withinTeam(AuthState auth, Team team, AuthChange command) {
+        return command instanceof AuthChange.GrantPermission(var role, var wanted)
+                        && auth.teams().narrowing(team).apply(wanted) instanceof RangePermission allowed
+                ? new AuthChange.GrantPermission(role, allowed)
+                : command;
     }
 
     /// Explains why an administrator may not add or delete a user, add a role or grant a
@@ -116,7 +153,10 @@ public final class TeamDelegation {
             return "you can change only the roles that were added to your team: add one with `ctl role add TEAM:NAME`";
         }
         KeyRange range = permission.range();
-        if (range.isEmpty() || !auth.teams().permissions(team).includes(permission)) {
+        // A permission without features gets those of the team, so that etcd's clients can grant it too.
+        RangePermission allowed = auth.teams().narrowing(team).apply(permission);
+        boolean isTooWide = allowed == null || !permission.features().isEmpty() && !allowed.equals(permission);
+        if (range.isEmpty() || isTooWide) {
             return "the team does not have this permission: `ctl team show " + team.name() + "` lists what it has";
         }
         if (range.from().length() > KEY_BYTES_MAX

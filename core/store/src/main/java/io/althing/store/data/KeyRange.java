@@ -40,6 +40,12 @@ public record KeyRange(Bytes from, @Nullable Bytes to) {
         return to != null && to.compareTo(from) <= 0;
     }
 
+    /// Returns the keys that are in both ranges. The result is empty if they do not overlap.
+    public KeyRange intersection(KeyRange other) {
+        boolean endsFirst = to != null && (other.to == null || to.compareTo(other.to) <= 0);
+        return new KeyRange(from.compareTo(other.from) >= 0 ? from : other.from, endsFirst ? to : other.to);
+    }
+
     /// Returns whether both ranges have a key in common.
     public boolean overlaps(KeyRange other) {
         return contains(other.from) && !other.isEmpty() || other.contains(from) && !isEmpty();

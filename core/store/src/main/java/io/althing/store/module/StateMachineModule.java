@@ -1,5 +1,6 @@
 package io.althing.store.module;
 
+import io.althing.store.auth.PermissionSpace;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.UserPermissions;
 import io.althing.store.cluster.FeatureLevel;
@@ -142,6 +143,11 @@ public interface StateMachineModule {
     /// these are the module's keys that are attached to the lease.
     default List<Bytes> namesOf(long lease, KeyspaceView keys) {
         return keys.leaseKeys(lease);
+    }
+
+    /// Returns the space of the names from [#namesOf].
+    default PermissionSpace leaseSpace() {
+        return PermissionSpace.PREFIXED;
     }
 
     /// Checks the invariants that must hold among the module's keys in every state. Only tests and

@@ -5,6 +5,7 @@ import io.althing.platform.ProtocolContext;
 import io.althing.platform.controller.ControllerSpec;
 import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
+import io.althing.platform.permission.FeatureNames;
 import io.althing.platform.settings.ProtocolSettings;
 import io.althing.platform.team.TeamNames;
 import io.althing.platform.team.TeamRows;
@@ -26,6 +27,11 @@ public final class TodoFeature implements Feature {
     public List<ControllerSpec> controllers() {
         return List.of(
                 ControllerSpec.whenDue("overdue", TodoState.MACHINE, TodoState.DEADLINES, new TodoState.MarkOverdue()));
+    }
+
+    @Override
+    public List<FeatureNames> permissionNames() {
+        return List.of(FeatureNames.of(name(), "todo/*"));
     }
 
     @Override

@@ -27,6 +27,7 @@ import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.history.ChangeSource;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.migration.MigrationTarget;
+import io.althing.platform.permission.FeatureNames;
 import io.althing.platform.search.NameSource;
 import io.althing.platform.secret.ConfiguredKeys;
 import io.althing.platform.secret.MasterKeyCheck;
@@ -38,6 +39,7 @@ import io.althing.platform.state.TeamRestore;
 import io.althing.platform.team.TeamNames;
 import io.althing.platform.team.TeamRows;
 import io.althing.store.StoreView;
+import io.althing.store.auth.StoredAccessKeys;
 import io.althing.store.data.Bytes;
 import io.althing.store.module.StateMachineModule;
 import io.grpc.BindableService;
@@ -116,6 +118,11 @@ public final class ConfigFeature implements Feature {
     @Override
     public List<ProtocolSetting<?>> settings() {
         return List.of(SECRET_KEYS);
+    }
+
+    @Override
+    public List<FeatureNames> permissionNames() {
+        return List.of(FeatureNames.of(name(), "config/*", "config-*", StoredAccessKeys.PREFIX + "*"));
     }
 
     @Override

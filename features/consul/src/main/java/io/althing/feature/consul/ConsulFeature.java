@@ -13,6 +13,7 @@ import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.history.ChangeSource;
 import io.althing.platform.migration.MigrationTarget;
+import io.althing.platform.permission.FeatureNames;
 import io.althing.platform.read.ReadPermission;
 import io.althing.platform.search.NameSource;
 import io.althing.platform.settings.ProtocolSettings;
@@ -60,6 +61,12 @@ public final class ConsulFeature implements Feature {
     @Override
     public List<MigrationTarget> migrationTargets() {
         return List.of(new ConsulKeysTarget());
+    }
+
+    @Override
+    public List<FeatureNames> permissionNames() {
+        return List.of(FeatureNames.of(
+                name(), "key/*", "session/*", "event/*", "query/*", "agent/*", "operator", "althing/consul/acl"));
     }
 
     @Override

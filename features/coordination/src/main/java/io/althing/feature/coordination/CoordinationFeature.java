@@ -16,6 +16,7 @@ import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.metrics.PrometheusText;
+import io.althing.platform.permission.FeatureNames;
 import io.althing.platform.read.ReadPermission;
 import io.althing.platform.search.NameSource;
 import io.althing.platform.settings.ProtocolSettings;
@@ -23,6 +24,7 @@ import io.althing.platform.state.Row;
 import io.althing.platform.state.TeamRestore;
 import io.althing.platform.team.TeamNames;
 import io.althing.platform.team.TeamRows;
+import io.althing.store.auth.PermissionSpace;
 import io.althing.store.data.Bytes;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.StateMachineModule;
@@ -68,7 +70,12 @@ public final class CoordinationFeature implements Feature {
         return new NameSource(
                 kind,
                 (scope, prefix) -> names.apply(scope.keys(CoordinationModule.NUMBER), Bytes.utf8(prefix)),
-                (scope, name) -> scope.may(ReadPermission.of(name)));
+                (scope, name) -> scope.may(ReadPermission.of(PermissionSpace.COORDINATION, name)));
+    }
+
+    @Override
+    public List<FeatureNames> permissionNames() {
+        return List.of(FeatureNames.of(PermissionSpace.COORDINATION_FEATURE));
     }
 
     @Override

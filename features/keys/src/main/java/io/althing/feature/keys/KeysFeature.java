@@ -16,10 +16,12 @@ import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.migration.ClientKeysTarget;
 import io.althing.platform.migration.MigrationTarget;
+import io.althing.platform.permission.FeatureNames;
 import io.althing.platform.settings.ProtocolSettings;
 import io.althing.platform.state.TeamRestore;
 import io.althing.platform.team.TeamNames;
 import io.althing.platform.team.TeamRows;
+import io.althing.store.auth.PermissionSpace;
 import io.althing.store.module.StateMachineModule;
 import io.grpc.BindableService;
 import java.util.List;
@@ -51,6 +53,13 @@ public final class KeysFeature implements Feature {
                 KeysModule.TIMERS,
                 KeysModule::cleanUpMillis,
                 new KeysOperation.CleanUp()));
+    }
+
+    @Override
+    public List<FeatureNames> permissionNames() {
+        return List.of(
+                FeatureNames.of(PermissionSpace.KEYS_FEATURE),
+                FeatureNames.of("shards", "shards/keys/*", "shards/transactions"));
     }
 
     @Override

@@ -19,6 +19,7 @@ import io.althing.platform.controller.ControllerSpec;
 import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.metrics.PrometheusText;
+import io.althing.platform.permission.FeatureNames;
 import io.althing.platform.search.NameSource;
 import io.althing.platform.secret.StoredDataKey;
 import io.althing.platform.settings.ProtocolSetting;
@@ -83,6 +84,11 @@ public final class KubernetesFeature implements Feature {
         var all = new ArrayList<ProtocolSetting<?>>(ControllerSettings.SETTINGS);
         all.add(HttpsTransport.NETWORKS);
         return all;
+    }
+
+    @Override
+    public List<FeatureNames> permissionNames() {
+        return List.of(FeatureNames.of(name(), "kubernetes/*"));
     }
 
     @Override

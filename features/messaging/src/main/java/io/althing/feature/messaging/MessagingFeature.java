@@ -19,6 +19,7 @@ import io.althing.platform.controller.EarliestTimer;
 import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.metrics.PrometheusText;
+import io.althing.platform.permission.FeatureNames;
 import io.althing.platform.search.NameSource;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.platform.settings.ProtocolSettings;
@@ -108,6 +109,11 @@ public final class MessagingFeature implements Feature {
     @Override
     public List<ProtocolSetting<?>> settings() {
         return List.of(GROUP_RETENTION);
+    }
+
+    @Override
+    public List<FeatureNames> permissionNames() {
+        return List.of(FeatureNames.of(name(), "topic/*", "topic-settings/*", "consumer-group/*"));
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.althing.platform.controller.ControllerSpec;
 import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.metrics.PrometheusText;
+import io.althing.platform.permission.FeatureNames;
 import io.althing.platform.read.StateAccess;
 import io.althing.platform.settings.ProtocolSettings;
 import io.althing.platform.state.TeamRestore;
@@ -41,6 +42,11 @@ public final class RedisFeature implements Feature {
                 RedisTables.REMOVAL_PERIOD_MILLIS,
                 Expiries::nextMillis,
                 new RedisOperation.RemoveExpired()));
+    }
+
+    @Override
+    public List<FeatureNames> permissionNames() {
+        return List.of(FeatureNames.of(name(), "redis/keys/*", "redis/channels/*"));
     }
 
     @Override

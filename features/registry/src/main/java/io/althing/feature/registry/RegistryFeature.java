@@ -31,6 +31,7 @@ import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.history.ChangeSource;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.migration.MigrationTarget;
+import io.althing.platform.permission.FeatureNames;
 import io.althing.platform.search.NameSource;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.platform.settings.ProtocolSettings;
@@ -98,6 +99,11 @@ public final class RegistryFeature implements Feature {
     @Override
     public List<ProtocolSetting<?>> settings() {
         return List.of(HEALTH_CHECK_NETWORKS, RemoteClusters.NAME, RemoteClusters.FOLLOWED, RemoteClusters.REPLACED);
+    }
+
+    @Override
+    public List<FeatureNames> permissionNames() {
+        return List.of(FeatureNames.of(name(), "service/*", "node/*"));
     }
 
     @Override

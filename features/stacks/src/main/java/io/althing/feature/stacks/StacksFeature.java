@@ -16,6 +16,7 @@ import io.althing.platform.controller.ControllerSpec;
 import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.metrics.PrometheusText;
+import io.althing.platform.permission.FeatureNames;
 import io.althing.platform.read.StateAccess;
 import io.althing.platform.search.NameSource;
 import io.althing.platform.secret.StoredDataKey;
@@ -77,6 +78,11 @@ public final class StacksFeature implements Feature {
         return StackTables.DATA_KEYS.all().values(store.keys(StackModule.NUMBER), StoredDataKey.ROWS_MAX).stream()
                 .map(key -> new StoredDataKey(name(), key.masterKey(), key.wrapped()))
                 .toList();
+    }
+
+    @Override
+    public List<FeatureNames> permissionNames() {
+        return List.of(FeatureNames.of(name(), "stacks/state/*", "stacks/admin/*", "stacks/approve/*"));
     }
 
     @Override

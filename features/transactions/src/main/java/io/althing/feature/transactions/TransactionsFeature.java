@@ -17,6 +17,7 @@ import io.althing.platform.controller.ControllerSpec;
 import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.metrics.PrometheusText;
+import io.althing.platform.permission.FeatureNames;
 import io.althing.platform.search.NameSource;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.platform.settings.ProtocolSettings;
@@ -91,6 +92,11 @@ public final class TransactionsFeature implements Feature {
     @Override
     public List<ProtocolSetting<?>> settings() {
         return List.of(PARTICIPANT_NETWORKS, PARTICIPANT_CALLS_PER_SECOND, TRANSACTION_RETENTION);
+    }
+
+    @Override
+    public List<FeatureNames> permissionNames() {
+        return List.of(FeatureNames.of(name(), "transaction/*", "transaction-worker/*", "transaction-resource/*"));
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.history.ChangeSource;
 import io.althing.platform.migration.MigrationTarget;
+import io.althing.platform.permission.FeatureNames;
 import io.althing.platform.search.NameSource;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.platform.settings.ProtocolSettings;
@@ -69,6 +70,11 @@ public final class ZooKeeperFeature implements Feature {
     @Override
     public List<ControllerSpec> controllers() {
         return List.of(new ControllerSpec("due-znodes", ControllerSpec.Placement.LEADER_PROPOSING, DueZnodes::new));
+    }
+
+    @Override
+    public List<FeatureNames> permissionNames() {
+        return List.of(FeatureNames.of(name(), "/*"));
     }
 
     @Override

@@ -102,8 +102,8 @@ class ConsoleAccessTest {
                 submit(page, Map.of("Role", role));
             }
             row(page, "reader").getByText("Grant permission").click();
-            submit(page, Map.of("Operation", "READ", "Key or prefix", "app/", "Range", "prefix"));
-            assertThat(row(page, "reader")).containsText("read app/…");
+            submit(page, Map.of("Operation", "READ", "Key or prefix", "app/", "Range", "prefix", "Features", "keys"));
+            assertThat(row(page, "reader")).containsText("read app/… keys");
             row(page, "root").first().getByText("Grant role").click();
             submit(page, Map.of("Role", "root"));
             row(page, "ann").getByText("Grant role").click();
@@ -114,6 +114,9 @@ class ConsoleAccessTest {
             probe.getByLabel("Key").fill("app/x");
             assertThat(probe).containsText("ann may read it");
             assertThat(probe).containsText("ann may not write it");
+            probe.getByLabel("Feature").selectOption("coordination");
+            assertThat(probe).containsText("ann may not read it");
+            probe.getByLabel("Feature").selectOption("keys");
             probe.getByLabel("Key").fill("ap");
             probe.getByLabel("use as prefix").check();
             assertThat(probe).containsText("ann may not read it");

@@ -32,6 +32,7 @@ public final class RoleCommands {
                         "Delete a role. Its users lose it."),
                 Subcommand.of("get", Get::new, "Show the permissions of a role."),
                 Subcommand.of("list", () -> new NameCommands.ListNames("role", Access::roles), "Show all roles."),
+                Subcommand.of("features", Features::new, "Show the features to which a permission can be restricted."),
                 Subcommand.of(
                         "grant-permission", GrantPermission::new, "Grant a role permission to read or write keys."),
                 Subcommand.of(
@@ -40,8 +41,11 @@ public final class RoleCommands {
 
     static void show(CommonOptions commonOptions, String role, List<Permission> permissions) {
         commonOptions.print("Role " + role);
-        try (TextTable textTable = commonOptions.table("MAY", "KEYS")) {
-            permissions.forEach(each -> textTable.row(name(each.kind()), describe(each.keys())));
+        try (TextTable textTable = commonOptions.table("MAY", "KEYS", "FEATURES")) {
+            permissions.forEach(each -> textTable.row(
+                    name(each.kind()),
+                    describe(each.keys()),
+                    each.features().isEmpty() ? "all" : String.join(",", each.features())));
         }
     }
 
@@ -118,19 +122,40 @@ public final class RoleCommands {
         }
     }
 
+    private static final class Features extends ClusterCommand {
+        @Override
+        protected void execute(Althing althing) {
+            List<Access.Feature> features = althing.access().features().await();
+            if (commonOptions.isStructured()) {
+                features.forEach(each ->
+                        commonOptions.print(Json.of("feature", each.name()).with("patterns", each.patterns())));
+                return;
+            }
+            try (TextTable textTable = commonOptions.table("FEATURE", "NAMES")) {
+                features.forEach(each -> textTable.row(
+                        each.name(), each.patterns().isEmpty() ? "any" : String.join(" ", each.patterns())));
+            }
+        }
+    }
+
     private static final class GrantPermission extends ClusterCommand {
         private final Argument<String> role = parameter("ROLE");
         private final Argument<Permission.Kind> kind = parameter("read|write|readwrite", "", Permission.Kind.class);
         private final Argument<String> key = parameter("KEY");
         private final Argument<String> end = optionalParameter("ENDKEY", "end of the range, exclusive", "");
         private final KeyRangeOptions keyRangeOptions = include(new KeyRangeOptions());
+        private final Argument<List<String>> features = listOption(
+                "--feature", "NAME", "restrict the permission to these features; `role features` lists them");
 
         @Override
         protected void execute(Althing althing) {
             Keys keys = keyRangeOptions.of(commonOptions, key.get(), end.get());
-            althing.access().grant(role.get(), new Permission(kind.get(), keys)).await();
+            var permission = new Permission(kind.get(), keys, features.get());
+            althing.access().grant(role.get(), permission).await();
+            String where =
+                    permission.features().isEmpty() ? "" : " only in " + String.join(", ", permission.features());
             commonOptions.print(
-                    "Role " + role + " may " + name(kind.get()) + " " + describe(keys),
+                    "Role " + role + " may " + name(kind.get()) + " " + describe(keys) + where,
                     Json.of("role", role.get()).with("may", name(kind.get())));
         }
     }

@@ -10,6 +10,7 @@ import io.althing.client.AlthingOptions;
 import io.althing.client.admin.ClusterMember;
 import io.althing.client.error.AlthingException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -22,7 +23,13 @@ public final class DoctorCommand extends CtlCommand {
 
     @Override
     public Integer call() {
-        List<Finding> findings = diagnose().findings();
+        ClusterDiagnosis diagnosis = diagnose();
+        List<Finding> findings = new ArrayList<>(diagnosis.findings());
+        if (diagnosis.isAuthOn().isPresent() && RolesCheck.appliesTo(diagnosis.members())) {
+            try (Althing althing = commonOptions.connect(AlthingOptions::lazily)) {
+                findings.addAll(RolesCheck.of(althing.access()));
+            }
+        }
         if (commonOptions.isStructured()) {
             findings.forEach(each -> commonOptions.print(Json.of("grade", name(each))
                     .with("check", each.check())

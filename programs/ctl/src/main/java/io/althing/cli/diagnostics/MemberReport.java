@@ -40,7 +40,7 @@ public record MemberReport(
 
     /// Returns the first client URL that a member advertises. If it advertises none, returns the
     /// first of the endpoints.
-    static String endpoint(CommonOptions commonOptions, ClusterMember member) {
+    public static String endpoint(CommonOptions commonOptions, ClusterMember member) {
         return member.clientUrls().stream()
                 .findFirst()
                 .orElseGet(() -> commonOptions.addresses().getFirst());

@@ -88,8 +88,11 @@ final class StableFields {
                 inMicros(json, "took", "queued", "committed", "applied")
                         .replace("at", at(slow.at()))
                         .rename("prefix", "isPrefix");
-            case Permission(var kind, var keys) ->
-                Json.of("may", kind).with("key", keys.from()).with("rangeEnd", keys.end());
+            case Permission(var kind, var keys, var features) ->
+                Json.of("may", kind)
+                        .with("key", keys.from())
+                        .with("rangeEnd", keys.end())
+                        .with("features", features);
             default -> json;
         };
     }

@@ -46,6 +46,7 @@ public final class EtcdSnapshotFiles implements EtcdSnapshots {
                     case WRITE -> Permission.Kind.WRITE;
                     case READ_WRITE -> Permission.Kind.READWRITE;
                 },
-                keys);
+                keys,
+                permission.features());
     }
 }

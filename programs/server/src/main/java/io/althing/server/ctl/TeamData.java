@@ -191,7 +191,8 @@ final class TeamData {
     }
 
     private static void readStore(Store store, Team team, TeamExportFile.RowSink sink) throws IOException {
-        for (TeamPart part : TeamDeclarations.installed().parts(team)) {
+        for (TeamPart part :
+                TeamDeclarations.installed().parts(team, store.membership().featureLevel())) {
             for (Bytes from = Bytes.EMPTY; from != null; ) {
                 TeamPart.RowPage page = part.read(store, team, from);
                 for (TeamPart.StoredRow row : page.rows()) {

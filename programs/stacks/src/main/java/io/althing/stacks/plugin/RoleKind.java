@@ -19,6 +19,7 @@ import java.util.function.Function;
 
 /// The resource type `althing_role`, which manages a role and all its permissions.
 final class RoleKind implements ManagedKind {
+    private static final Type FEATURES = Value.set(Type.STRING, List.of()).type();
     private static final BlockSchema PERMISSION = new BlockSchema(
             0,
             Map.of(
@@ -26,7 +27,12 @@ final class RoleKind implements ManagedKind {
                     "key", Field.of(Type.STRING, "One key, or the first of a range.", Flag.OPTIONAL),
                     "range_end",
                             Field.of(Type.STRING, "The end of the range that starts at key, exclusive.", Flag.OPTIONAL),
-                    "prefix", Field.of(Type.STRING, "All keys that begin with it; empty for all keys.", Flag.OPTIONAL)),
+                    "prefix", Field.of(Type.STRING, "All keys that begin with it; empty for all keys.", Flag.OPTIONAL),
+                    "features",
+                            Field.of(
+                                    FEATURES,
+                                    "The features to which it applies; all if it is left out.",
+                                    Flag.OPTIONAL)),
             Map.of());
     private static final Value NONE = Value.set(PERMISSION.type(), List.of());
 
@@ -47,7 +53,7 @@ final class RoleKind implements ManagedKind {
         List<Permission> permissions = permissions(wanted);
         if (permissions.stream().map(Permission::keys).distinct().count() < permissions.size()) {
             throw new IllegalArgumentException(
-                    "two permissions name the same keys; use one with access = \"readwrite\"");
+                    "two permissions name the same keys; use one with access = \"readwrite\" and all the features");
         }
     }
 
@@ -57,7 +63,7 @@ final class RoleKind implements ManagedKind {
         // The same key range can be written in several ways. Keep the form in the state, so that the plan shows no
         // false difference.
         Function<Permission, Value> spelling = permission -> known.get("permissions").parts().stream()
-                .filter(each -> permission(each).equals(permission))
+                .filter(each -> isSpellingOf(permission(each), permission, name))
                 .findFirst()
                 .orElseGet(() -> value(permission));
         return Optional.of(name)
@@ -67,6 +73,13 @@ final class RoleKind implements ManagedKind {
                         NONE.withElements(althing.access().permissionsOf(name).await().stream()
                                 .map(spelling)
                                 .toList())));
+    }
+
+    /// A permission without features that a team's administrator grants gets the features of the
+    /// team. That is no difference, because granting it again would have the same result.
+    private static boolean isSpellingOf(Permission written, Permission stored, String role) {
+        boolean mayBeOfTeam = role.contains(":");
+        return written.equals(stored) || mayBeOfTeam && written.equals(new Permission(stored.kind(), stored.keys()));
     }
 
     @Override
@@ -111,7 +124,18 @@ final class RoleKind implements ManagedKind {
         Keys keys = prefix
                 ? Keys.prefix(text(value, "prefix"))
                 : new Keys(Bytes.of(text(value, "key")), Bytes.of(range ? text(value, "range_end") : ""));
-        return new Permission(ManagedKind.choice(value, "access", Permission.Kind.values()), keys);
+        return new Permission(
+                ManagedKind.choice(value, "access", Permission.Kind.values()), keys, features(value.get("features")));
+    }
+
+    private static List<String> features(Value names) {
+        if (names.isNull()) {
+            return List.of();
+        }
+        if (names.elements().isEmpty()) {
+            throw new IllegalArgumentException("features is empty: name a feature, or leave it out for all features");
+        }
+        return names.elements().stream().map(Value::asString).toList();
     }
 
     private static Value value(Permission permission) {
@@ -121,6 +145,15 @@ final class RoleKind implements ManagedKind {
         Value absent = Value.nullOf(Type.STRING);
         return Value.object(Map.ofEntries(
                 Map.entry("access", ManagedKind.word(permission.kind())),
+                Map.entry(
+                        "features",
+                        permission.features().isEmpty()
+                                ? Value.nullOf(FEATURES)
+                                : Value.set(
+                                        Type.STRING,
+                                        permission.features().stream()
+                                                .map(Value::of)
+                                                .toList())),
                 Map.entry("prefix", prefix ? Value.of(from) : absent),
                 Map.entry("key", prefix ? absent : Value.of(from)),
                 Map.entry(

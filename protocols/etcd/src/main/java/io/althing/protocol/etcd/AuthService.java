@@ -19,6 +19,7 @@ import io.althing.protocol.etcd.message.NewerFields;
 import io.althing.protocol.etcd.message.NewerMethods;
 import io.althing.store.StoreView;
 import io.althing.store.auth.Caller;
+import io.althing.store.auth.PermissionSpace;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.User;
 import io.althing.store.auth.UserRole;
@@ -61,6 +62,7 @@ import io.etcd.jetcd.api.AuthenticateRequest;
 import io.etcd.jetcd.api.AuthenticateResponse;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.StreamObserver;
+import java.util.List;
 import java.util.function.Function;
 
 /// Implements the gRPC service `etcdserverpb.Auth`, which manages users, roles and logins. Changes
@@ -291,7 +293,14 @@ final class AuthService extends AuthGrpc.AuthImplBase {
             if (role.name().equals(UserRole.ROOT)) {
                 return response.addPerm(EtcdPermissions.EVERYTHING).build();
             }
-            store.auth().derivedRoles().permissionsOf(role).forEach(each -> response.addPerm(EtcdPermissions.of(each)));
+            // etcd's message has no features, so it would show any other permission as one for keys.
+            List<RangePermission> permissions = store.auth().derivedRoles().permissionsOf(role);
+            permissions.stream()
+                    .filter(each -> each.appliesTo(PermissionSpace.KEYS))
+                    .forEach(each -> response.addPerm(EtcdPermissions.of(each)));
+            if (permissions.stream().anyMatch(each -> !each.features().isEmpty())) {
+                response.setUnknownFields(EtcdPermissions.HAS_FEATURES);
+            }
             return response.build();
         });
     }

@@ -41,7 +41,6 @@ public final class EtcdModule implements ProtocolModule {
     @Override
     public TeamNames teamNames() {
         return TeamNames.of("Use keys under {team}/, for example with the namespace option of the client.")
-                .own("{team}/*")
                 // Kubernetes keeps its objects under /registry/.
                 .reserve("registry");
     }

@@ -10,6 +10,7 @@ import io.althing.protocol.etcd.message.EtcdErrors;
 import io.althing.protocol.etcd.message.NewerFields;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
+import io.althing.store.auth.PermissionSpace;
 import io.althing.store.command.Authorizer;
 import io.althing.store.command.CommandResult.Failure;
 import io.althing.store.data.KeyRange;
@@ -179,7 +180,7 @@ final class StreamWatchers implements AutoCloseable {
         if (tokenError != null) {
             return EtcdErrors.goErrorText(tokenError);
         }
-        Failure refusal = member.store().authorizer().checkRead(caller, range);
+        Failure refusal = member.store().authorizer().checkRead(caller, PermissionSpace.KEYS, range);
         return refusal == null ? null : EtcdErrors.goErrorText(RequestErrors.of(refusal));
     }
 
@@ -234,7 +235,8 @@ final class StreamWatchers implements AutoCloseable {
         }
         checkedAuth = auth;
         for (Watch watch : List.copyOf(watches.values())) {
-            if (Authorizer.forReads(auth).checkRead(caller, watch.range) instanceof Failure failure) {
+            if (Authorizer.forReads(auth).checkRead(caller, PermissionSpace.KEYS, watch.range)
+                    instanceof Failure failure) {
                 if (failure != Failure.PERMISSION_DENIED) {
                     // Fail the whole stream. Clients then authenticate and resume all watchers on a new stream.
                     call.fail(RequestErrors.revoked(failure));

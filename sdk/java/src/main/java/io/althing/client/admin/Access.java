@@ -3,6 +3,12 @@ package io.althing.client.admin;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
+import io.althing.api.v1.GetRoleRequest;
+import io.althing.api.v1.GrantPermissionRequest;
+import io.althing.api.v1.GrantPermissionResponse;
+import io.althing.api.v1.ListBroadPermissionsRequest;
+import io.althing.api.v1.ListPermissionFeaturesRequest;
+import io.althing.api.v1.RolesGrpc;
 import io.althing.client.kv.Keys;
 import io.althing.client.rpc.Answer;
 import io.althing.client.rpc.Rpc;
@@ -13,6 +19,7 @@ import io.etcd.jetcd.api.AuthGrpc;
 import io.etcd.jetcd.api.AuthRoleAddRequest;
 import io.etcd.jetcd.api.AuthRoleDeleteRequest;
 import io.etcd.jetcd.api.AuthRoleGetRequest;
+import io.etcd.jetcd.api.AuthRoleGetResponse;
 import io.etcd.jetcd.api.AuthRoleGrantPermissionRequest;
 import io.etcd.jetcd.api.AuthRoleListRequest;
 import io.etcd.jetcd.api.AuthRoleRevokePermissionRequest;
@@ -26,7 +33,6 @@ import io.etcd.jetcd.api.AuthUserRevokeRoleRequest;
 import io.etcd.jetcd.api.ResponseHeader;
 import io.grpc.MethodDescriptor;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /// Manages users, roles and authentication. Methods that change something complete with the store's
 /// revision. See docs/operate/access.md.
@@ -35,6 +41,7 @@ public final class Access {
     private static final int REVISION_FIELD = 3;
     private static final int USER_OPTIONS_FIELD = 3;
     private static final int HASH_FIELD = 4;
+    private static final int HAS_FEATURES_FIELD = 1001;
     private static final ByteString NO_PASSWORD = ByteString.copyFrom(new byte[] {1 << 3, 1});
 
     /// etcd's `AuthStatus` method, which the generated gRPC code lacks. Its request is empty, and
@@ -43,6 +50,22 @@ public final class Access {
             AuthGrpc.getAuthEnableMethod().toBuilder()
                     .setFullMethodName("etcdserverpb.Auth/AuthStatus")
                     .build();
+
+    /// A feature to which a permission can be restricted.
+    ///
+    /// @param patterns the names of the feature, such as `topic/*`, where `*` stands for any text.
+    ///     The list is empty if clients choose any names, as for keys and locks
+    public record Feature(String name, List<String> patterns) {}
+
+    /// A permission that names no feature, although its range has the names of a feature such as
+    /// `registry`. So it also covers the keys and locks that look like those names.
+    ///
+    /// @param reachedFeatures the features whose names the permission covers, sorted
+    public record BroadPermission(String role, Permission permission, List<String> reachedFeatures) {}
+
+    /// @param permissions the first 200, sorted by role and range
+    /// @param omitted how many further ones there are
+    public record BroadPermissions(List<BroadPermission> permissions, int omitted) {}
 
     private final Rpc rpc;
 
@@ -146,10 +169,45 @@ public final class Access {
 
     /// Returns the permissions of a role.
     public Answer<List<Permission>> permissionsOf(String role) {
-        return rpc.read(
+        // etcd and older members lack the native call, so it is used only if the role needs it.
+        Answer<AuthRoleGetResponse> ofEtcd = rpc.read(
                 AuthGrpc.getRoleGetMethod(),
                 AuthRoleGetRequest.newBuilder().setRole(role).build(),
-                answer -> answer.getPermList().stream().map(Permission::of).collect(Collectors.toUnmodifiableList()));
+                answer -> answer);
+        return ofEtcd.then(found -> number(found.getUnknownFields(), HAS_FEATURES_FIELD) == 0
+                ? ofEtcd.map(answer ->
+                        answer.getPermList().stream().map(Permission::of).toList())
+                : rpc.read(
+                        RolesGrpc.getGetMethod(),
+                        GetRoleRequest.newBuilder().setRole(role).build(),
+                        answer -> answer.getPermissionsList().stream()
+                                .map(Permission::of)
+                                .toList()));
+    }
+
+    /// Returns the features to which a permission can be restricted, sorted by name.
+    public Answer<List<Feature>> features() {
+        return rpc.read(
+                RolesGrpc.getListFeaturesMethod(),
+                ListPermissionFeaturesRequest.getDefaultInstance(),
+                answer -> answer.getFeaturesList().stream()
+                        .map(each -> new Feature(each.getName(), List.copyOf(each.getPatternsList())))
+                        .toList());
+    }
+
+    /// Returns the permissions that reach further than they appear to. Only root may call this.
+    public Answer<BroadPermissions> broadPermissions() {
+        return rpc.read(
+                RolesGrpc.getListBroadMethod(),
+                ListBroadPermissionsRequest.getDefaultInstance(),
+                answer -> new BroadPermissions(
+                        answer.getPermissionsList().stream()
+                                .map(each -> new BroadPermission(
+                                        each.getRole(),
+                                        Permission.of(each.getPermission()),
+                                        List.copyOf(each.getReachedFeaturesList())))
+                                .toList(),
+                        answer.getOmitted()));
     }
 
     /// Adds a role without permissions. Use [#grant] to add permissions.
@@ -164,13 +222,21 @@ public final class Access {
     }
 
     /// Grants a permission. It replaces the role's permission for exactly these keys, if there is
-    /// one.
+    /// one, with all its features.
+    ///
+    /// A permission with features is refused if its keys do not fit these features, or if the
+    /// cluster's feature level is below 3. If an administrator of a team grants a permission without
+    /// features, it gets the features in which the team has these keys.
     public Answer<Long> grant(String role, Permission permission) {
+        if (!permission.features().isEmpty()) {
+            var request = GrantPermissionRequest.newBuilder().setRole(role).setPermission(permission.toNative());
+            return rpc.write(RolesGrpc.getGrantMethod(), request.build(), GrantPermissionResponse::getRevision);
+        }
         var request = AuthRoleGrantPermissionRequest.newBuilder().setName(role).setPerm(permission.toWire());
         return change(AuthGrpc.getRoleGrantPermissionMethod(), request.build());
     }
 
-    /// Revokes the permission for exactly these keys.
+    /// Revokes the permission for exactly these keys, in all its features.
     public Answer<Long> revoke(String role, Keys keys) {
         var request = AuthRoleRevokePermissionRequest.newBuilder()
                 .setRole(role)

@@ -21,6 +21,7 @@ import io.althing.platform.read.OwnState;
 import io.althing.platform.read.Revocations;
 import io.althing.platform.waiting.WaitingCall;
 import io.althing.store.auth.Caller;
+import io.althing.store.auth.PermissionSpace;
 import io.althing.store.command.Authorizer;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
@@ -115,7 +116,7 @@ final class AcquireCall {
 
     private @Nullable Failure checkPermission(Authorizer authorizer, Caller user) {
         return acquire.names().stream()
-                .map(name -> authorizer.checkWrite(user, KeyRange.single(name)))
+                .map(name -> authorizer.checkWrite(user, PermissionSpace.COORDINATION, KeyRange.single(name)))
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(null);

@@ -24,6 +24,7 @@ import io.althing.platform.grpc.RequiredField;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.platform.read.ReadPermission;
 import io.althing.platform.read.StateAccess;
+import io.althing.store.auth.PermissionSpace;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.KeyspaceView;
@@ -82,7 +83,7 @@ public final class CountersService extends CountersGrpc.CountersImplBase {
             Bytes name = ResourceMessages.name(request.getName());
             return access.read(
                     currentCaller(),
-                    ReadPermission.of(name),
+                    ReadPermission.of(PermissionSpace.COORDINATION, name),
                     keys -> GetCounterResponse.newBuilder()
                             .setNumber(new CoordinationQueries(keys).counter(name))
                             .setRevision(keys.revision())

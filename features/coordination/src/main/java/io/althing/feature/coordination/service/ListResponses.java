@@ -20,6 +20,7 @@ import io.althing.platform.grpc.PageLimit;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.platform.read.ReadPermission;
 import io.althing.store.auth.Caller;
+import io.althing.store.auth.PermissionSpace;
 import io.althing.store.data.Bytes;
 import io.althing.store.module.KeyspaceView;
 import io.grpc.stub.StreamObserver;
@@ -43,7 +44,8 @@ final class ListResponses {
         this.member = context.member();
         this.isSessionHidden = id -> access.isLeaseHidden(caller, id);
         this.keys = keys;
-        this.listing = new ResourceListing(keys, name -> access.mayRead(caller, ReadPermission.of(name)));
+        this.listing = new ResourceListing(
+                keys, name -> access.mayRead(caller, ReadPermission.of(PermissionSpace.COORDINATION, name)));
         this.messages = new ResourceMessages(keys, context.revisionTimes());
         // Any user can list a session that holds nothing, so only root sees the clients of other users here.
         boolean isRoot = access.mayRead(caller, ReadPermission.ROOT);

@@ -41,6 +41,7 @@ import io.althing.platform.read.Observed;
 import io.althing.platform.read.ReadPermission;
 import io.althing.platform.read.StateAccess;
 import io.althing.platform.state.Slice;
+import io.althing.store.auth.PermissionSpace;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.KeyspaceView;
@@ -192,7 +193,9 @@ public final class LocksService extends LocksGrpc.LocksImplBase {
         respond(call, () -> {
             ResourceId resource = ResourceMessages.resourceId(request.getKind(), request.getName());
             return access.read(
-                    currentCaller(), ReadPermission.of(resource.name()), keys -> state(keys, resource, request));
+                    currentCaller(),
+                    ReadPermission.of(PermissionSpace.COORDINATION, resource.name()),
+                    keys -> state(keys, resource, request));
         });
     }
 
@@ -203,7 +206,7 @@ public final class LocksService extends LocksGrpc.LocksImplBase {
             KeyRange holds = HOLDS.where(resource).range();
             access.stream(
                     currentCaller(),
-                    ReadPermission.of(resource.name()),
+                    ReadPermission.of(PermissionSpace.COORDINATION, resource.name()),
                     keys -> Observed.of(state(keys, resource, request), holds),
                     call);
         });

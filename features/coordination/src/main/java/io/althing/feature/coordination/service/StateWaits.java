@@ -13,6 +13,7 @@ import io.althing.platform.read.ReadPermission;
 import io.althing.platform.read.StateAccess;
 import io.althing.platform.waiting.WaitingCall;
 import io.althing.store.auth.Caller;
+import io.althing.store.auth.PermissionSpace;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.KeyspaceView;
@@ -105,7 +106,7 @@ final class StateWaits {
             StreamObserver<A> observer) {
         record First<T>(T response, long revision) {}
         Caller caller = AuthenticationInterceptor.currentCaller();
-        var permission = ReadPermission.of(name);
+        var permission = ReadPermission.of(PermissionSpace.COORDINATION, name);
         var call = context.waitingCalls().movable(observer, context.member().metrics().conditionWaits);
         Supplier<Runnable> guard = () -> context.revocations()
                 .guard(caller, permission, failure -> call.onError(RequestErrors.revoked(failure)));

@@ -10,6 +10,7 @@ import static io.althing.platform.state.StateInvariant.require;
 
 import io.althing.feature.coordination.state.CoordinationTables.SessionDescription;
 import io.althing.platform.state.TypedStateMachine;
+import io.althing.store.auth.PermissionSpace;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.cluster.AuditAction;
 import io.althing.store.cluster.FeatureLevel;
@@ -121,7 +122,12 @@ public final class CoordinationModule extends TypedStateMachine<CoordinationRequ
 
     @Override
     protected List<RangePermission> permissionsOf(CoordinationRequest request, KeyspaceView keys) {
-        return RangePermission.writing(request.names());
+        return PermissionSpace.COORDINATION.writing(request.names());
+    }
+
+    @Override
+    public PermissionSpace leaseSpace() {
+        return PermissionSpace.COORDINATION;
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.althing.feature.messaging.service.nativeapi.CommitCommands;
 import io.althing.platform.read.Consistency;
 import io.althing.platform.read.ReadPermission;
 import io.althing.store.auth.Caller;
+import io.althing.store.auth.PermissionSpace;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.RangePageQuery;
@@ -38,7 +39,7 @@ public interface KeysReplica {
         return CompletableFuture.completedFuture(null);
     }
 
-    boolean mayRead(Caller caller, KeyRange range);
+    boolean mayRead(Caller caller, PermissionSpace space, KeyRange range);
 
     /// Refuses the request if the data takes more than this percentage of the storage quota. It
     /// guards requests that are allowed while the store is full, although they add rows.

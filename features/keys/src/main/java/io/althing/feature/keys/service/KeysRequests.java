@@ -79,8 +79,10 @@ record KeysRequests(KeysReplica replica) {
                 "deadlock: this transaction (" + cycle.getFirst().waiter().shortText() + ")");
         for (int i = 0; i < Math.min(cycle.size(), SHOWN_EDGES_MAX); i++) {
             KeyName name = cycle.get(i).name();
-            boolean isShown =
-                    replica.mayRead(caller, KeysPermissions.rangeOf(name.isSharded(), KeyRange.single(name.key())));
+            boolean isShown = replica.mayRead(
+                    caller,
+                    KeysPermissions.spaceOf(name.isSharded()),
+                    KeysPermissions.rangeOf(name.isSharded(), KeyRange.single(name.key())));
             text.append(i == 0 ? "" : ", which")
                     .append(" waits for ")
                     .append(isShown ? "'" + name.text() + "'" : "a key")

@@ -1,5 +1,6 @@
 package io.althing.feature.keys.state;
 
+import io.althing.store.auth.PermissionSpace;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
@@ -32,6 +33,11 @@ public final class KeysPermissions {
                                 : KeyRange.prefix(SHARDED).to());
     }
 
+    /// Returns the space of the ranges from [#rangeOf].
+    public static PermissionSpace spaceOf(boolean isSharded) {
+        return isSharded ? PermissionSpace.PREFIXED : PermissionSpace.KEYS;
+    }
+
     private static Bytes prefixed(Bytes key) {
         byte[] joined = Arrays.copyOf(SHARDED.array(), SHARDED.length() + key.length());
         System.arraycopy(key.array(), 0, joined, SHARDED.length(), key.length());
@@ -51,9 +57,9 @@ public final class KeysPermissions {
         var needed = new ArrayList<>(RangePermission.writing(isSharded ? List.of(PROTOCOL) : List.of()));
         reads.ranges()
                 .forEach(range ->
-                        needed.add(new RangePermission(RangePermission.Access.READ, rangeOf(isSharded, range))));
+                        needed.add(spaceOf(isSharded).needed(RangePermission.Access.READ, rangeOf(isSharded, range))));
         written.forEach(key -> needed.add(
-                new RangePermission(RangePermission.Access.WRITE, rangeOf(isSharded, KeyRange.single(key)))));
+                spaceOf(isSharded).needed(RangePermission.Access.WRITE, rangeOf(isSharded, KeyRange.single(key)))));
         return needed;
     }
 }

@@ -12,6 +12,7 @@ import io.althing.platform.error.RequestErrors;
 import io.althing.platform.read.Consistency;
 import io.althing.platform.read.ReadPermission;
 import io.althing.store.auth.Caller;
+import io.althing.store.auth.PermissionSpace;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.MemoryBudget;
@@ -63,7 +64,7 @@ record SimReplica(Member member) implements KeysReplica {
     }
 
     @Override
-    public boolean mayRead(Caller caller, KeyRange range) {
+    public boolean mayRead(Caller caller, PermissionSpace space, KeyRange range) {
         return true;
     }
 

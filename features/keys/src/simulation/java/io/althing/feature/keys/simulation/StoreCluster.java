@@ -13,6 +13,7 @@ import io.althing.platform.read.Consistency;
 import io.althing.platform.read.ReadPermission;
 import io.althing.store.Store;
 import io.althing.store.auth.Caller;
+import io.althing.store.auth.PermissionSpace;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.MemoryBudget;
@@ -150,7 +151,7 @@ final class StoreCluster {
         }
 
         @Override
-        public boolean mayRead(Caller caller, KeyRange range) {
+        public boolean mayRead(Caller caller, PermissionSpace space, KeyRange range) {
             return true;
         }
 

@@ -9,6 +9,7 @@ import io.althing.platform.waiting.WatchSubscription;
 import io.althing.protocol.etcd.message.EtcdErrors;
 import io.althing.protocol.etcd.message.EtcdResponses;
 import io.althing.store.auth.Caller;
+import io.althing.store.auth.PermissionSpace;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.CommandResult.Failure;
 import io.althing.store.command.MemoryBudget;
@@ -131,7 +132,8 @@ final class ElectionObserver {
         // The revision is 0 until the first read completes. That read checks the permission itself.
         if (!isOver
                 && revision != 0
-                && member.store().authorizer().checkRead(caller, queueKeys) instanceof Failure failure) {
+                && member.store().authorizer().checkRead(caller, PermissionSpace.KEYS, queueKeys)
+                        instanceof Failure failure) {
             stop();
             out.onError(RequestErrors.revoked(failure));
         }

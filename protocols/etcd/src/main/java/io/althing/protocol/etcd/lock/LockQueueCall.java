@@ -12,6 +12,7 @@ import io.althing.platform.waiting.WaitingCall;
 import io.althing.platform.waiting.WaitingCalls;
 import io.althing.protocol.etcd.message.EtcdErrors;
 import io.althing.store.auth.Caller;
+import io.althing.store.auth.PermissionSpace;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.CommandResult.Failure;
@@ -171,7 +172,8 @@ final class LockQueueCall<A> implements EtcdLockQueue.Waiter {
     }
 
     private ReadPermission permission() {
-        return ReadPermission.of(queueKeys).and(ReadPermission.toWrite(key()));
+        return ReadPermission.of(PermissionSpace.KEYS, queueKeys)
+                .and(ReadPermission.toWrite(PermissionSpace.KEYS, key()));
     }
 
     /// Fails the call because its caller has lost the permission. The member deletes the key, which

@@ -1,5 +1,6 @@
 package io.althing.protocol.etcd.message;
 
+import com.google.protobuf.UnknownFieldSet;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.ByteStrings;
 import io.althing.store.auth.RangePermission.Access;
@@ -15,6 +16,11 @@ public final class EtcdPermissions {
             .setPermType(Permission.Type.READWRITE)
             .setRangeEnd(EtcdRequests.ZERO)
             .build();
+
+    /// Marks the response for a role that has permissions with features. etcd's clients ignore this
+    /// field. The SDK then reads the role through the native API.
+    public static final UnknownFieldSet HAS_FEATURES =
+            UnknownFieldSet.newBuilder().mergeVarintField(1001, 1).build();
 
     private EtcdPermissions() {}
 

@@ -5,11 +5,13 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.UnknownFieldSet.Field;
 import io.althing.platform.grpc.ByteStrings;
+import io.althing.store.auth.PermissionSpace;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.RangePermission.Access;
 import io.althing.store.auth.User;
 import io.althing.store.auth.UserLimits;
 import io.althing.store.auth.UserRole;
+import io.althing.store.command.CommandFields;
 import io.althing.store.data.ByteReader;
 import io.althing.store.data.ByteWriter;
 import io.althing.store.data.Bytes;
@@ -23,7 +25,8 @@ final class AuthRecords {
     private static final int OPTIONS_NO_PASSWORD = 1;
 
     // Field numbers that only Althing's snapshots use, and that etcd ignores. LIMITS belongs to a user or a role,
-    // DERIVATION to a role, and ACCOUNT to a key-value pair.
+    // DERIVATION and FEATURE_PERMISSIONS to a role, and ACCOUNT to a key-value pair.
+    private static final int FEATURE_PERMISSIONS = 1003;
     private static final int DERIVATION = 1002;
     private static final int LIMITS = 1001;
     private static final int ACCOUNT = 1001;
@@ -67,10 +70,17 @@ final class AuthRecords {
 
     static byte[] encode(UserRole userRole) {
         var out = io.etcd.jetcd.api.Role.newBuilder().setName(ByteString.copyFromUtf8(userRole.name()));
-        for (RangePermission rangePermission : userRole.rangePermissions()) {
-            out.addKeyPermission(encode(rangePermission));
-        }
         var fields = fields(userRole.limits());
+        for (RangePermission rangePermission : userRole.rangePermissions()) {
+            if (rangePermission.appliesTo(PermissionSpace.KEYS)) {
+                out.addKeyPermission(encode(rangePermission));
+            }
+            if (!rangePermission.features().isEmpty()) {
+                var encoded = new ByteWriter(64);
+                CommandFields.write(encoded, rangePermission);
+                fields.mergeLengthDelimitedField(FEATURE_PERMISSIONS, ByteString.copyFrom(encoded.toByteArray()));
+            }
+        }
         if (userRole.derivation() instanceof UserRole.Derivation(int module, long digest)) {
             fields.addField(
                     DERIVATION,
@@ -141,6 +151,15 @@ final class AuthRecords {
                 0);
         for (var each : role.getKeyPermissionList()) {
             sorted = sorted.with(permission(each));
+        }
+        // Each of these replaces the entry for etcd that has the same range.
+        for (ByteString each :
+                role.getUnknownFields().getField(FEATURE_PERMISSIONS).getLengthDelimitedList()) {
+            try {
+                sorted = sorted.with(CommandFields.readPermission(new ByteReader(each.toByteArray())));
+            } catch (IllegalArgumentException e) {
+                throw new InvalidProtocolBufferException("a permission of a role cannot be read", e);
+            }
         }
         return sorted;
     }

@@ -89,6 +89,11 @@ class SnapshotReaderTest {
             var range = new KeyRange(from, Bytes.utf8("z"));
             apply(store, new AuthChange.GrantPermission("r", new RangePermission(access, range)));
         }
+        for (String feature : List.of("keys", "coordination")) {
+            var permission = new RangePermission(
+                    RangePermission.Access.READ, KeyRange.prefix(Bytes.utf8(feature)), List.of(feature));
+            apply(store, new AuthChange.GrantPermission("r", permission));
+        }
         apply(store, new AuthChange.GrantRole("root", "root"));
         apply(store, new AuthChange.GrantRole("root", "r"));
         apply(store, new AuthChange.Enable(Bytes.utf8("secret token key")));

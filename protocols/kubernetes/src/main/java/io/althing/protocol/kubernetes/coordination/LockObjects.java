@@ -27,6 +27,7 @@ import io.althing.protocol.kubernetes.objects.ObjectSource;
 import io.althing.protocol.kubernetes.objects.ObjectView;
 import io.althing.protocol.kubernetes.objects.ResourceRoutes;
 import io.althing.store.auth.Caller;
+import io.althing.store.auth.PermissionSpace;
 import io.althing.store.data.Bytes;
 import io.althing.store.module.KeyspaceView;
 import java.util.List;
@@ -99,7 +100,7 @@ public final class LockObjects implements ObjectSource {
     }
 
     boolean isVisible(ResourceId id) {
-        ReadPermission permission = ReadPermission.of(id.name());
+        ReadPermission permission = ReadPermission.of(PermissionSpace.COORDINATION, id.name());
         return id.resourceType() == kind.resourceType()
                 && (onlyName == null || onlyName.equals(id.name()))
                 && labels.selects(ObjectJson.object())

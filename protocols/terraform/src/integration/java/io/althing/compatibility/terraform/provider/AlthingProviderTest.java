@@ -8,6 +8,7 @@ import io.althing.client.Althing;
 import io.althing.client.admin.Permission;
 import io.althing.client.config.ConfigName;
 import io.althing.client.discovery.ServiceInstance;
+import io.althing.client.kv.Bytes;
 import io.althing.client.kv.Keys;
 import io.althing.client.messaging.GroupSettings;
 import io.althing.compatibility.terraform.StackCluster;
@@ -19,6 +20,7 @@ import io.althing.stacks.provider.Provider;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -45,7 +47,8 @@ class AlthingProviderTest {
             }
             resource "althing_role" "a" {
               name        = "NAME"
-              permissions = [{ access = "read", prefix = "NAME/" }, { access = "write", key = "a", range_end = "c" }]
+              permissions = [{ access = "read", prefix = "NAME/" },
+                { access = "write", key = "a", range_end = "c", features = ["keys"] }]
             }
             resource "althing_user" "a" {
               name     = "NAME"
@@ -168,7 +171,9 @@ class AlthingProviderTest {
         assertThat(althing.access().rolesOf(name).await()).containsExactly(name);
         assertThat(althing.access().permissionsOf(name).await())
                 .hasSize(2)
-                .contains(new Permission(Permission.Kind.READ, Keys.prefix(name + "/")));
+                .contains(new Permission(Permission.Kind.READ, Keys.prefix(name + "/")))
+                .contains(new Permission(
+                        Permission.Kind.WRITE, Keys.between(Bytes.of("a"), Bytes.of("c")), List.of("keys")));
         assertThat(althing.messagingAdmin().group(name).await().settings().maxAttempts())
                 .isEqualTo(16);
     }

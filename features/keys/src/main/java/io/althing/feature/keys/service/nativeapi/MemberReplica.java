@@ -28,6 +28,7 @@ import io.althing.platform.read.Observer;
 import io.althing.platform.read.ReadPermission;
 import io.althing.platform.read.StateAccess;
 import io.althing.store.auth.Caller;
+import io.althing.store.auth.PermissionSpace;
 import io.althing.store.auth.User;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
@@ -157,8 +158,8 @@ public final class MemberReplica implements KeysReplica, MetricsSource {
     }
 
     @Override
-    public boolean mayRead(Caller caller, KeyRange range) {
-        return state.mayRead(caller, ReadPermission.of(range));
+    public boolean mayRead(Caller caller, PermissionSpace space, KeyRange range) {
+        return state.mayRead(caller, ReadPermission.of(space, range));
     }
 
     @Override

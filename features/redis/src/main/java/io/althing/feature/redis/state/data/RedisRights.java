@@ -2,6 +2,7 @@ package io.althing.feature.redis.state.data;
 
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
+import io.althing.store.auth.PermissionSpace;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.User;
 import io.althing.store.auth.UserRole;
@@ -51,6 +52,7 @@ public record RedisRights(List<Granted> ranges) {
         return new RedisRights(user.roles().stream()
                 .flatMap(name ->
                         auth.role(name) instanceof UserRole role ? role.rangePermissions().stream() : Stream.empty())
+                .filter(each -> each.appliesTo(PermissionSpace.PREFIXED))
                 .map(RedisRights::clipped)
                 .filter(each -> each.from.compareTo(each.to) < 0)
                 .distinct()

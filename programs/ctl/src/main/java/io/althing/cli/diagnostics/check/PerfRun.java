@@ -1,4 +1,4 @@
-package io.althing.cli.diagnostics;
+package io.althing.cli.diagnostics.check;
 
 import io.althing.cli.terminal.ProgressLine;
 import io.althing.client.Althing;

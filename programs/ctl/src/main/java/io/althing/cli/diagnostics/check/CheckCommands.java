@@ -1,4 +1,4 @@
-package io.althing.cli.diagnostics;
+package io.althing.cli.diagnostics.check;
 
 import com.google.errorprone.annotations.FormatMethod;
 import io.althing.cli.command.Argument;
@@ -6,6 +6,7 @@ import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommandGroup;
 import io.althing.cli.command.Subcommand;
+import io.althing.cli.diagnostics.MemberReport;
 import io.althing.cli.terminal.Json;
 import io.althing.cli.terminal.ProgressLine;
 import io.althing.client.Althing;

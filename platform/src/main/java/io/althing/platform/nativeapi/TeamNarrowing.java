@@ -1,0 +1,64 @@
+package io.althing.platform.nativeapi;
+
+import io.althing.node.Member;
+import io.althing.platform.controller.ControllerContext;
+import io.althing.store.auth.AuthState;
+import io.althing.store.auth.Caller;
+import io.althing.store.auth.RangePermission;
+import io.althing.store.auth.Team;
+import io.althing.store.auth.TeamChanges;
+import io.althing.store.cluster.FeatureLevel;
+import io.althing.store.cluster.RequestOrigin;
+import io.althing.store.command.AuthChange;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/// Lets the leader restrict the generated permissions of older teams to their features, as soon as
+/// the cluster has feature level 3. Call [#run] every second, from one thread.
+final class TeamNarrowing implements Runnable {
+    /// Each change copies all roles, so the teams of a large cluster are spread over several runs.
+    private static final int TEAMS_PER_RUN = 20;
+
+    private final Member member;
+    private final TeamDeclarations declarations = TeamDeclarations.installed();
+    private final AtomicInteger writing = new AtomicInteger();
+
+    /// The last state in which no team was left to narrow.
+    private AuthState checked = AuthState.OFF;
+
+    TeamNarrowing(Member member) {
+        this.member = member;
+    }
+
+    @Override
+    public void run() {
+        if (writing.get() > 0
+                || member.status().leaderId() != member.status().memberId()
+                || !member.isPrimary()
+                || member.store().membership().featureLevel() < FeatureLevel.THIRD) {
+            return;
+        }
+        AuthState auth = member.store().auth();
+        if (auth.roles().equals(checked.roles())) {
+            return;
+        }
+        List<AuthChange.NarrowTeam> changes = auth.teams().all().stream()
+                .filter(team -> auth.teams().grantedTo(team).stream()
+                        .map(RangePermission::features)
+                        .anyMatch(List::isEmpty))
+                .map(team -> new AuthChange.NarrowTeam(team.name(), declarations.permissions(team, Team.Rank.ADMIN)))
+                .filter(change -> !TeamChanges.narrow(auth, new Team(change.name()), change.generated())
+                        .equals(auth))
+                .limit(TEAMS_PER_RUN)
+                .toList();
+        if (changes.isEmpty()) {
+            checked = auth;
+        }
+        var origin = new RequestOrigin(
+                member.majorityClock().millis(), member.status().memberId(), "");
+        Caller caller = ControllerContext.MEMBER.withOrigin(origin);
+        // After a failure the permissions are unchanged, so the next run tries again.
+        writing.addAndGet(changes.size());
+        changes.forEach(change -> member.write(change.onBehalfOf(caller), _ -> writing.decrementAndGet()));
+    }
+}
