@@ -10,6 +10,7 @@ import com.nimbusds.jose.proc.BadJOSEException;
 import com.nimbusds.jose.proc.JWSVerificationKeySelector;
 import com.nimbusds.jose.proc.SecurityContext;
 import com.nimbusds.jose.util.Resource;
+import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import com.nimbusds.oauth2.sdk.AuthorizationCode;
 import com.nimbusds.oauth2.sdk.AuthorizationCodeGrant;
@@ -171,9 +172,9 @@ final class OpenIdProvider implements AutoCloseable {
                 "althing: the provider has refused the sign-in (" + reason + "): sign in again");
     }
 
-    /// Verifies the signature, issuer, audience and times of an ID token.
+    /// Verifies the signature, issuer, audience, authorized party and times of an ID token.
     ///
-    /// @param nonce null for a bearer token, which another client has requested
+    /// @param nonce null for a bearer token, which another program has requested
     ProviderPerson verify(String token, @Nullable Nonce nonce) {
         try {
             SignedJWT signed = SignedJWT.parse(token);
@@ -184,9 +185,7 @@ final class OpenIdProvider implements AutoCloseable {
             if (!options.issuer().equals(signed.getJWTClaimsSet().getIssuer())) {
                 throw invalid("its issuer is not " + options.issuer());
             }
-            if (!signed.getJWTClaimsSet().getAudience().contains(options.clientId())) {
-                throw invalid("its audience is not " + options.clientId());
-            }
+            requireOwnClient(signed.getJWTClaimsSet());
             var notBefore = signed.getJWTClaimsSet().getNotBeforeTime();
             if (notBefore != null && notBefore.toInstant().toEpochMilli() > System.currentTimeMillis() + SKEW_MILLIS) {
                 throw invalid("it is not valid yet");
@@ -199,6 +198,19 @@ final class OpenIdProvider implements AutoCloseable {
                     + e.getClass().getSimpleName() + ")");
         } catch (BadJOSEException | JOSEException e) {
             throw invalid(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /// Checks that the token was issued to the cluster's client. Otherwise another application could
+    /// log in here with the token that a person has given to that application.
+    private void requireOwnClient(JWTClaimsSet claims) {
+        Object party = claims.getClaim("azp");
+        if (!claims.getAudience().contains(options.clientId())) {
+            throw invalid("its audience is not " + options.clientId());
+        } else if (party != null && !party.equals(options.clientId())) {
+            throw invalid("its claim azp names another client than " + options.clientId());
+        } else if (party == null && !claims.getAudience().stream().allMatch(options.clientId()::equals)) {
+            throw invalid("it has several audiences, and no claim azp that names " + options.clientId());
         }
     }
 

@@ -52,10 +52,15 @@ final class IdTokenIssuer implements AutoCloseable {
 
     /// Returns a token for `ann`. Each call yields another signature, also for the same content.
     String token(String id) throws JOSEException {
+        return token(id, "\"aud\":\"althing\"");
+    }
+
+    /// @param parties the claims `aud` and `azp`, as members of a JSON object
+    String token(String id, String parties) throws JOSEException {
         var token = new JWSObject(new JWSHeader(JWSAlgorithm.ES256), new Payload("""
-                {"iss":"%s","aud":"althing","sub":"ann","groups":["staff"],"jti":"%s","iat":%d,"exp":%d}
+                {"iss":"%s",%s,"sub":"ann","groups":["staff"],"jti":"%s","iat":%d,"exp":%d}
                 """.formatted(
-                        url(), id, issuedSeconds, issuedSeconds + 3_600)));
+                        url(), parties, id, issuedSeconds, issuedSeconds + 3_600)));
         token.sign(new ECDSASigner(key));
         return token.serialize();
     }
