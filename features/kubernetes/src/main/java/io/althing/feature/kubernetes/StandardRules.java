@@ -3,6 +3,7 @@ package io.althing.feature.kubernetes;
 import io.althing.feature.kubernetes.admission.ClassAdmission;
 import io.althing.feature.kubernetes.admission.DeviceAdminAccess;
 import io.althing.feature.kubernetes.admission.LimitRanges;
+import io.althing.feature.kubernetes.admission.NamespaceRestrictions;
 import io.althing.feature.kubernetes.admission.PodSecurity;
 import io.althing.feature.kubernetes.admission.SignerPermissions;
 import io.althing.feature.kubernetes.admission.UnenforcedRules;
@@ -48,6 +49,7 @@ public final class StandardRules {
                         new RbacAdmission(authorization),
                         new SignerPermissions(authorization),
                         new PodSecurity(local, violations),
+                        new NamespaceRestrictions(authorization),
                         new LimitRanges(local),
                         new PolicyAdmission(local, violations),
                         new UnenforcedRules(),

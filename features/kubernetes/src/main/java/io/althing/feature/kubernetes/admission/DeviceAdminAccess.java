@@ -17,7 +17,7 @@ import java.util.concurrent.CompletionStage;
 /// Lets a new ResourceClaim or ResourceClaimTemplate ask for administrative access to devices only
 /// if a label of its namespace allows that. Updates need no check, because the spec is immutable.
 public record DeviceAdminAccess(LocalObjects objects) implements Admission {
-    private static final String LABEL = "resource.kubernetes.io/admin-access";
+    static final String LABEL = "resource.kubernetes.io/admin-access";
     private static final Map<String, String> REQUESTS = Map.of(
             "resourceclaims.resource.k8s.io", "spec.devices.requests",
             "resourceclaimtemplates.resource.k8s.io", "spec.spec.devices.requests");

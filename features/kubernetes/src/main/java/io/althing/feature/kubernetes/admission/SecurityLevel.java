@@ -12,7 +12,7 @@ import java.util.Map;
 record SecurityLevel(String name, String version) {
     private static final String PREFIX = "pod-security.kubernetes.io/";
     private static final String LATEST = "latest";
-    private static final List<String> MODES = List.of("enforce", "audit", "warn");
+    static final List<String> MODES = List.of("enforce", "audit", "warn");
 
     /// From the weakest level to the strictest.
     private static final List<String> NAMES = List.of("privileged", "baseline", "restricted");
@@ -66,10 +66,19 @@ record SecurityLevel(String name, String version) {
         return !isPrivileged() && (!version.equals(other.version) || NAMES.indexOf(name) > NAMES.indexOf(other.name));
     }
 
+    /// Returns whether this level lacks rules of the other level. An older version has fewer rules.
+    boolean isWeakerThan(SecurityLevel other) {
+        return !other.isPrivileged() && (NAMES.indexOf(name) < NAMES.indexOf(other.name) || minor() < other.minor());
+    }
+
+    private int minor() {
+        return version.equals(LATEST) ? Integer.MAX_VALUE : Integer.parseInt(version.substring("v1.".length()));
+    }
+
     /// Returns whether the rules that were introduced in Kubernetes 1.`minor` apply at this level's
     /// version.
     boolean isAtLeast(int minor) {
-        return version.equals(LATEST) || Integer.parseInt(version.substring("v1.".length())) >= minor;
+        return minor() >= minor;
     }
 
     @Override
