@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
@@ -23,8 +24,15 @@ record Placement(String node, String reason) {
     /// Chooses a node: filters the nodes, and scores the remaining ones with the weights of
     /// Kubernetes' default profile. Ties go to the node with the fewest pods, and then to the first
     /// by name.
+    ///
+    /// @param hasSameOwner tests whether a namespace has the same owner as that of the pod
     static Placement choose(
-            PodDemand pod, NodeLoads loads, ObjectLookup objects, Function<String, JsonNode> namespaces, Steps steps) {
+            PodDemand pod,
+            NodeLoads loads,
+            ObjectLookup objects,
+            Function<String, JsonNode> namespaces,
+            Predicate<String> hasSameOwner,
+            Steps steps) {
         List<NodeLoad> nodes = loads.nodes();
         if (nodes.isEmpty()) {
             return new Placement(
@@ -36,7 +44,7 @@ record Placement(String node, String reason) {
             return new Placement("", "0/" + nodes.size() + " nodes are available: " + claims.obstacle() + ".");
         }
         var spread = new TopologySpread(pod, nodes, fit, steps);
-        var affinities = new PodAffinities(pod, loads, namespaces, steps);
+        var affinities = new PodAffinities(pod, loads, namespaces, hasSameOwner, steps);
         List<Function<NodeLoad, List<String>>> filters =
                 List.of(fit::refusals, claims::refusals, spread::refusals, affinities::refusals);
         Map<String, Integer> refused = new TreeMap<>();

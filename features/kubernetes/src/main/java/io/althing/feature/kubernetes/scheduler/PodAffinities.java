@@ -9,10 +9,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Filters and scores nodes for one pod by pod affinity and anti-affinity. It applies the terms of
 /// this pod, and the terms of the pods that are already placed.
+///
+/// Terms apply only between pods whose namespaces have the same owner. Otherwise a team could probe
+/// for the labels of another team's pods, or keep those pods off all nodes.
 final class PodAffinities {
     private final PodDemand pod;
     private final Steps steps;
@@ -44,12 +48,18 @@ final class PodAffinities {
         }
     }
 
-    PodAffinities(PodDemand pod, NodeLoads loads, Function<String, JsonNode> namespaces, Steps steps) {
+    /// @param hasSameOwner tests whether a namespace has the same owner as that of the pod
+    PodAffinities(
+            PodDemand pod,
+            NodeLoads loads,
+            Function<String, JsonNode> namespaces,
+            Predicate<String> hasSameOwner,
+            Steps steps) {
         this.pod = pod;
         this.steps = steps;
         this.namespaces = namespaces;
         loads.forEachWithTerms(Metadata.namespace(pod.pod()), (load, other) -> {
-            if (!other.concerns(Metadata.namespace(pod.pod()))) {
+            if (!other.concerns(Metadata.namespace(pod.pod())) || !hasSameOwner.test(Metadata.namespace(other.pod()))) {
                 return;
             }
             add(claimed, other.antiAffinity(), pod.pod(), load);
@@ -65,8 +75,9 @@ final class PodAffinities {
         boolean isOpen = terms.stream().anyMatch(term -> term.namespaceSelector() != null);
         Set<String> named = new HashSet<>();
         terms.forEach(term -> named.addAll(term.namespaces()));
+        Predicate<String> isSelectable = hasSameOwner.and(namespace -> isOpen || named.contains(namespace));
         for (NodeLoad load : loads.nodes()) {
-            load.pods(namespace -> isOpen || named.contains(namespace), steps).forEach(other -> {
+            load.pods(isSelectable, steps).forEach(other -> {
                 if (meetsAllTerms(other)) {
                     pod.affinity().forEach(each -> near.add(each, load));
                 }

@@ -283,9 +283,13 @@ final class SchedulingQueue {
             return null;
         }
         PodDemand demand = PodDemand.of(pod);
+        String owner = ownerOfNamespace.apply(entry.key.namespace());
+        Predicate<String> hasSameOwner =
+                namespace -> ownerOfNamespace.apply(namespace).equals(owner);
         Placement placement;
         try {
-            placement = Placement.choose(demand, loads, objects, namespaces, new Steps("scheduling", STEPS_MAX));
+            placement = Placement.choose(
+                    demand, loads, objects, namespaces, hasSameOwner, new Steps("scheduling", STEPS_MAX));
         } catch (ProgramException e) {
             placement = new Placement(
                     "",

@@ -427,6 +427,23 @@ class SchedulingQueueTest {
     }
 
     @Test
+    void termsOfAffinityNeitherRevealNorHinderThePodsOfAnotherTeam() {
+        queue = new SchedulingQueue(store, _ -> ObjectJson.object(), namespace -> namespace, 32);
+        zones("x");
+        String terms = "{" + REQUIRED
+                + ": [{labelSelector: {matchLabels: {app: %s}}, namespaceSelector: {}, topologyKey: zone}]}";
+        ObjectNode other = pod("secret", "{nodeName: n0, affinity: {podAntiAffinity: " + terms.formatted("web") + "}}");
+        other.withObjectProperty("metadata").put("namespace", "bank");
+        put(other);
+
+        assertThat(place("web", "{}")).isEqualTo("n0");
+        assertThat(place("apart", "{affinity: {podAntiAffinity: " + terms.formatted("secret") + "}}"))
+                .isEqualTo("n0");
+        assertThat(place("near", "{affinity: {podAffinity: " + terms.formatted("secret") + "}}"))
+                .contains("didn't match pod affinity");
+    }
+
+    @Test
     void aNewLeaderFindsThePodOfATeamBehindThoseOfAnother() {
         IntStream.range(0, 50).forEach(i -> put("web-" + i, "{}"));
         ObjectNode other = pod("other", "{}");
