@@ -9,6 +9,7 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.util.AttributeMap;
 import java.nio.charset.StandardCharsets;
 
 /// One HTTP/1.1 request, and the means to respond to it. The handler must respond to every
@@ -19,6 +20,11 @@ public interface HttpExchange {
     FullHttpRequest request();
 
     ClientConnection client();
+
+    /// Returns the attributes that all requests on this connection share. They are thread-safe.
+    default AttributeMap connectionAttributes() {
+        throw new UnsupportedOperationException("this exchange has no connection");
+    }
 
     /// Sends the response. May be called from any thread. The server sets the headers
     /// `Content-Length` and `Connection`. The call is ignored if a response was already sent, or if

@@ -12,6 +12,10 @@ public interface OwnPorts {
     /// Returns the addresses that a protocol listens on, in the order of its URLs.
     List<InetSocketAddress> addresses(String protocol);
 
+    /// Returns the addresses of all ports of this member, including the peer port. They can be
+    /// wildcard addresses, and unresolved. Unix sockets are omitted.
+    List<InetSocketAddress> allAddresses();
+
     /// Returns the certificate chain that this member presents to clients, with its own certificate
     /// first. If the operator has configured none, the member generates a self-signed certificate.
     CompletableFuture<List<X509Certificate>> certificates();

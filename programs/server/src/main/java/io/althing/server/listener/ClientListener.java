@@ -199,6 +199,20 @@ public final class ClientListener implements AutoCloseable {
             }
 
             @Override
+            public List<InetSocketAddress> allAddresses() {
+                Stream<SocketAddress> ofServer = Stream.of(
+                                config.urls().listenClient(),
+                                config.urls().listenPeer(),
+                                config.clients().metricsUrls())
+                        .flatMap(List::stream)
+                        .map(url -> Peer.Endpoint.of(url).address());
+                Stream<InetSocketAddress> ofProtocols = config.protocols().stream()
+                        .flatMap(protocol -> protocol.listenUrls().stream())
+                        .map(ListenUrl::address);
+                return tcp(Stream.concat(ofServer, ofProtocols));
+            }
+
+            @Override
             public CompletableFuture<List<X509Certificate>> certificates() {
                 return (tls == null ? optionalTls.open() : CompletableFuture.completedFuture(tls))
                         .thenApply(ClientTls::certificates);

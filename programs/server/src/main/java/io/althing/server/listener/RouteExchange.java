@@ -19,6 +19,7 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpUtil;
+import io.netty.util.AttributeMap;
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -89,6 +90,11 @@ final class RouteExchange implements HttpExchange, PendingResponse {
     @Override
     public ClientConnection client() {
         return client;
+    }
+
+    @Override
+    public AttributeMap connectionAttributes() {
+        return context.channel();
     }
 
     @Override

@@ -21,6 +21,7 @@ import io.althing.protocol.kubernetes.http.ResourceHandler;
 import io.althing.protocol.kubernetes.http.ResourcePath;
 import io.althing.protocol.kubernetes.http.StatusResponses;
 import io.althing.protocol.kubernetes.identity.KubeconfigRoute;
+import io.althing.protocol.kubernetes.identity.PodConnections;
 import io.althing.protocol.kubernetes.identity.RequestUsers;
 import io.althing.protocol.kubernetes.identity.Reviews;
 import io.althing.protocol.kubernetes.identity.SignedTokens;
@@ -83,7 +84,12 @@ final class KubernetesProtocol implements Protocol {
             }
         }
         this.calls = new CallsInProgress(context.member().memory(HeapShare.WORK));
-        this.router = new KubernetesRouter(routes, context.blockingExecutor(), calls, users::identify);
+        this.router = new KubernetesRouter(
+                routes,
+                context.blockingExecutor(),
+                calls,
+                users::identify,
+                new PodConnections(context)::serveAnnouncement);
         this.kubeconfig = new KubeconfigRoute(context, tokens);
     }
 

@@ -23,6 +23,8 @@ import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.util.Attribute;
+import io.netty.util.AttributeKey;
 import java.nio.channels.ClosedChannelException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -102,6 +104,11 @@ public final class KubernetesCall {
 
     public ClientConnection client() {
         return exchange.client();
+    }
+
+    /// Returns a value that all requests on this connection share.
+    public <T> Attribute<T> connectionAttribute(AttributeKey<T> key) {
+        return exchange.connectionAttributes().attr(key);
     }
 
     byte[] body() {
@@ -191,6 +198,10 @@ public final class KubernetesCall {
                 warningBytes += value.length();
             }
         }
+    }
+
+    public void setResponseHeader(String name, String value) {
+        responseHeaders.set(name, value);
     }
 
     public void respond(int status, ResponseFormat format, JsonNode object) {

@@ -8,6 +8,7 @@ import io.althing.platform.scope.WorkScope;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /// Moves each request from the event loop to its own thread, finds its route, authenticates its
@@ -17,17 +18,21 @@ public final class KubernetesRouter {
     private final Executor threads;
     private final CallsInProgress calls;
     private final Function<KubernetesCall, Supplier<UserInfo>> users;
+    private final Predicate<KubernetesCall> interceptor;
 
     /// @param users authenticates a request, and returns a supplier of its current user
+    /// @param interceptor sees each request first, and returns true if it has responded to the request
     public KubernetesRouter(
             List<KubernetesRoute> routes,
             Executor threads,
             CallsInProgress calls,
-            Function<KubernetesCall, Supplier<UserInfo>> users) {
+            Function<KubernetesCall, Supplier<UserInfo>> users,
+            Predicate<KubernetesCall> interceptor) {
         this.router = new HttpRouter<>(routes);
         this.threads = threads;
         this.calls = calls;
         this.users = users;
+        this.interceptor = interceptor;
     }
 
     public List<KubernetesRoute> routes() {
@@ -39,7 +44,9 @@ public final class KubernetesRouter {
         WorkScope scope = WorkScope.inherit("request to Kubernetes' API");
         threads.execute(() -> {
             try (var _ = scope.begin()) {
-                serve(call);
+                if (!interceptor.test(call)) {
+                    serve(call);
+                }
             } catch (RuntimeException | Error e) {
                 call.fail(e);
             } finally {

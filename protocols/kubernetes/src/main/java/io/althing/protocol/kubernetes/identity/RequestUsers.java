@@ -2,6 +2,7 @@ package io.althing.protocol.kubernetes.identity;
 
 import io.althing.feature.kubernetes.object.ApiResource;
 import io.althing.feature.kubernetes.object.ApiStatusException;
+import io.althing.feature.kubernetes.object.PodHeaders;
 import io.althing.feature.kubernetes.object.UserInfo;
 import io.althing.feature.kubernetes.rbac.AccessRequest;
 import io.althing.feature.kubernetes.rbac.Authorization;
@@ -58,7 +59,12 @@ public final class RequestUsers {
 
     private Supplier<UserInfo> authenticate(KubernetesCall call) {
         String token = TokenCallers.token(call.headers());
-        if (isOn() && SignedTokens.isSigned(token)) {
+        boolean isOn = isOn();
+        String podAccount = PodConnections.accountOf(call);
+        if (!isOn && podAccount != null) {
+            return ofPod(call, token, podAccount);
+        }
+        if (isOn && SignedTokens.isSigned(token)) {
             Supplier<UserInfo> user = ofToken(token, List.of(SignedTokens.AUDIENCE));
             authentication.require(
                     RouteAccess.USER, user.get().caller(), call.client().meter());
@@ -71,12 +77,33 @@ public final class RequestUsers {
             return () -> authorization.named(caller, account.get().name());
         }
         return () -> {
+            // A request of a pod must not gain all rights when authentication is turned off.
+            if (podAccount != null && !isOn()) {
+                throw StatusResponses.unauthorized("authentication was turned off: send the request again");
+            }
             if (!authentication.admits(RouteAccess.USER, caller)) {
                 throw StatusResponses.unauthorized(
                         "the user was deleted, its password or token has ended, or authentication was enabled: log in");
             }
             return authorization.userOf(caller);
         };
+    }
+
+    /// Authenticates a pod while authentication is off. Anyone can sign a token then, so the token
+    /// counts only if it names the account that the pod's node has announced.
+    private Supplier<UserInfo> ofPod(KubernetesCall call, String token, String account) {
+        if (!tokens.isForTests(token)) {
+            throw StatusResponses.unauthorized("a pod must send the token of its service account");
+        }
+        Supplier<UserInfo> user = ofToken(token, List.of(SignedTokens.AUDIENCE));
+        String name = user.get().name();
+        if (!name.startsWith(Authorization.SERVICE_ACCOUNT_PREFIX)
+                || !(account.equals(name) || account.equals(PodHeaders.ANY_ACCOUNT))) {
+            throw StatusResponses.unauthorized(
+                    "while authentication is off, a pod can use only the token of its own service account");
+        }
+        Caller caller = callers.find(RouteAccess.USER, "", call.client()).join();
+        return () -> authorization.named(caller, user.get().name());
     }
 
     /// Verifies a signed token, and returns a supplier of its user.

@@ -36,7 +36,7 @@ import java.util.function.Supplier;
 ///
 /// While authentication is off, the key is no secret. A token then only selects an identity with
 /// fewer permissions than a client without a token has, and it ends when authentication is turned
-/// on. Thread-safe.
+/// on. A pod cannot select any identity but its own; see [PodConnections]. Thread-safe.
 public record SignedTokens(Supplier<AuthState> auth, Supplier<ClusterTime> clock, LocalObjects objects) {
     /// The audience of the tokens that this API accepts.
     static final String AUDIENCE = "https://kubernetes.default.svc";
