@@ -2,6 +2,7 @@ package io.althing.agent.node;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.agent.node.api.NodeApi;
+import io.althing.agent.node.runtime.NetworkRules;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
@@ -41,11 +42,19 @@ final class NamespaceTeams {
         }
     }
 
+    /// Reads the teams again in any case, because a namespace may just have become that of a team.
+    synchronized void reload(String namespace) throws IOException {
+        known.remove(namespace);
+        refresh(List.of(namespace));
+    }
+
+    /// Returns the names of the teams, as of the last [#refresh].
+    Set<String> names() {
+        return teams;
+    }
+
     /// Returns whether two namespaces belong to two different teams.
     boolean areApart(String namespace, String other) {
-        String first = namespace.split("-", 2)[0];
-        return teams.contains(first)
-                && !(other + "-").startsWith(first + "-")
-                && teams.contains(other.split("-", 2)[0]);
+        return NetworkRules.areApart(namespace, other, teams);
     }
 }

@@ -6,6 +6,7 @@ import io.althing.agent.node.api.NodeApi;
 import io.althing.agent.node.pod.ClusterAccess;
 import io.althing.agent.node.proxy.ApiTunnel;
 import io.althing.agent.node.proxy.ServiceNames;
+import io.althing.agent.node.runtime.NetworkRules;
 import io.althing.feature.kubernetes.object.Metadata;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -17,17 +18,38 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Implements [ClusterAccess] with the parts of an agent.
-record NodeAccess(String obstacleToViews, NodeApi api, ApiTunnel tunnel, PodNames names, NodeVolumes volumes)
+record NodeAccess(
+        String obstacleToViews,
+        NodeApi api,
+        ApiTunnel tunnel,
+        PodNames names,
+        PodFirewall firewall,
+        NodeVolumes volumes)
         implements ClusterAccess {
     @Override
+    public void learnTeamOf(String namespace) throws IOException {
+        names.teams.reload(namespace);
+    }
+
+    @Override
+    public boolean belongsToTeam(String namespace) {
+        return !NetworkRules.teamOf(namespace, names.teams.names()).isEmpty();
+    }
+
+    @Override
+    public void confine(JsonNode pod, InetAddress address) throws IOException {
+        firewall.add(pod, address);
+    }
+
+    @Override
     public Path hostsOf(JsonNode pod, InetAddress address) throws IOException {
-        names.teams.refresh(List.of(Metadata.namespace(pod)));
         return names.add(pod, address);
     }
 
     @Override
     public void release(JsonNode pod) {
         names.remove(pod);
+        firewall.remove(pod);
     }
 
     @Override
@@ -46,11 +68,12 @@ record NodeAccess(String obstacleToViews, NodeApi api, ApiTunnel tunnel, PodName
     }
 
     @Override
-    public Path folderOf(String namespace, String claim, @Nullable Integer group) throws IOException {
+    public ClaimedFolder folderOf(String namespace, String claim, @Nullable Integer group) throws IOException {
         return volumes.folderOf(namespace, claim, group);
     }
 
     /// Writes the names of the Services, and that of the API if clients can use it without a port.
+    /// The firewall changes first, so that the name of a shared Service works as soon as it resolves.
     void updateNames(List<ServiceNames.Entry> ofServices, Collection<ObjectNode> services) throws IOException {
         List<ServiceNames.Entry> all = new ArrayList<>(ofServices);
         if (apiAddress().getPort() == ApiTunnel.HTTPS_PORT) {
@@ -59,6 +82,7 @@ record NodeAccess(String obstacleToViews, NodeApi api, ApiTunnel tunnel, PodName
             all.add(new ServiceNames.Entry("default", "kubernetes", apiAddress().getAddress()));
         }
         names.teams.refresh(services.stream().map(Metadata::namespace).toList());
+        firewall.share(ofServices, services);
         names.update(all, services);
     }
 }

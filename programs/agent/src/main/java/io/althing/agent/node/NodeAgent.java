@@ -19,6 +19,7 @@ import io.althing.platform.settings.TrustedAuthorities;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -33,6 +34,7 @@ public final class NodeAgent implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(NodeAgent.class.getName());
     private static final Duration BACK_OFF = Duration.ofSeconds(10);
     private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(5);
+    private static final Duration FIREWALL_INTERVAL = Duration.ofSeconds(3);
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
     private static final Duration REPORT_TIME = Duration.ofSeconds(2);
 
@@ -103,6 +105,7 @@ public final class NodeAgent implements AutoCloseable {
                 () -> services.current().values(),
                 () -> policies.current().values(),
                 options.ignoredProtections(),
+                options.privilegedNamespaces(),
                 events,
                 proxy::drain,
                 BACK_OFF,
@@ -124,11 +127,13 @@ public final class NodeAgent implements AutoCloseable {
 
     private NodeAccess newAccess() throws IOException {
         Path path = directory.path();
+        var teams = new NamespaceTeams(api);
         return new NodeAccess(
                 obstacleToViews(),
                 api,
                 new ApiTunnel(directory.id(), runtime.network()),
-                new PodNames(path.resolve("pods"), options.address(), new NamespaceTeams(api), this::routesChanged),
+                new PodNames(path.resolve("pods"), options.address(), teams, this::routesChanged),
+                new PodFirewall(runtime.network(), api, teams),
                 new NodeVolumes(api, options.name(), path.resolve("volumes"), runtime.isolates(), events));
     }
 
@@ -142,7 +147,10 @@ public final class NodeAgent implements AutoCloseable {
             var agent = new NodeAgent(options, directory);
             agent.events.start();
             agent.logs.start(agent.pods::log, agent.pods::session);
-            agent.access.tunnel().start(agent.api::connect);
+            agent.access.tunnel().start(agent.api::connectForPod);
+            if (agent.runtime.network() != null) {
+                options.servers().forEach(member -> Thread.startVirtualThread(() -> agent.followOpenness(member)));
+            }
             agent.cleaning.start();
             agent.routing.start();
             agent.beats.start();
@@ -235,6 +243,22 @@ public final class NodeAgent implements AutoCloseable {
             access.volumes().deleteDiscarded(ownVolumes.current().values());
             runtime.maintain();
             wakeups.await(() -> isClosed || areVolumesStale.get(), BACK_OFF);
+        }
+    }
+
+    /// Each member has its own thread, so that a frozen member does not delay the others' reports.
+    private void followOpenness(URI member) {
+        var failure = new RepeatedFailure("ask " + member + " whether authentication is on");
+        Duration pause = Duration.ZERO;
+        while (!wakeups.await(() -> isStopping, pause)) {
+            try {
+                access.firewall().refresh(member);
+                failure.succeeded();
+                pause = FIREWALL_INTERVAL;
+            } catch (IOException | RuntimeException e) {
+                failure.failed(e);
+                pause = RETRY_PAUSE;
+            }
         }
     }
 

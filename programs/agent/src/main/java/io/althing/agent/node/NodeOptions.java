@@ -37,6 +37,7 @@ public record NodeOptions(
         boolean usesNamespaces,
         @Nullable OciSettings containers,
         Set<String> ignoredProtections,
+        Set<String> privilegedNamespaces,
         InetAddress address,
         Map<String, String> labels,
         List<MatchResult> taints,
@@ -61,7 +62,8 @@ public record NodeOptions(
               --insecure-registries HOST:PORT,...
                                      registries that need no TLS or no valid certificate
               --privileged-namespaces NAME,...
-                                     namespaces whose containers may be privileged or use host paths
+                                     namespaces whose pods may access the machine: privileged containers, host
+                                     paths, local volumes, and the plain processes of a team
               --ignore-protections NAME,...
                                      run pods although they ask for these protections, which the node cannot
                                      enforce, for example limits,seccompProfile; default: such pods do not start
@@ -119,6 +121,7 @@ public record NodeOptions(
                 !flags.isSet(NO_NAMESPACES),
                 containers,
                 Set.copyOf(flags.words("ignore-protections")),
+                Set.copyOf(flags.words("privileged-namespaces")),
                 address(flags.value("address", "127.0.0.1")),
                 pairs(flags, "labels"),
                 flags.words("taints").stream().map(NodeOptions::taint).toList(),
@@ -146,14 +149,12 @@ public record NodeOptions(
         var settings = new OciSettings(
                 flags.file("image-dir"),
                 flags.words("insecure-registries"),
-                flags.words("privileged-namespaces"),
                 Duration.ofSeconds(
                         number("--image-keep-seconds", flags.value("image-keep-seconds", "86400"), 0, 999_999_999)));
         if (flags.isSet("containers")) {
             return settings;
-        } else if (!settings.equals(new OciSettings(null, List.of(), List.of(), Duration.ofDays(1)))) {
-            throw new IllegalArgumentException(
-                    "the flags for images, registries and privileged namespaces need --containers");
+        } else if (!settings.equals(new OciSettings(null, List.of(), Duration.ofDays(1)))) {
+            throw new IllegalArgumentException("the flags for images and registries need --containers");
         }
         return null;
     }

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.agent.node.api.NodeApi;
 import io.althing.agent.node.api.NodeEvent;
-import io.althing.agent.node.pod.PodVolumes;
+import io.althing.agent.node.pod.ClusterAccess.ClaimedFolder;
 import io.althing.agent.node.runtime.PodFiles;
 import io.althing.feature.kubernetes.object.ApiStatusException;
 import io.althing.feature.kubernetes.object.LocalVolumes;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// that is pointed to an empty or restored cluster loses no data.
 record NodeVolumes(NodeApi api, String node, Path directory, boolean isIsolated, Consumer<NodeEvent> events) {
     /// See [ClusterAccess#folderOf].
-    Path folderOf(String namespace, String name, @Nullable Integer group) throws IOException {
+    ClaimedFolder folderOf(String namespace, String name, @Nullable Integer group) throws IOException {
         ObjectNode claim = api.find(VOLUME_CLAIMS, namespace, name)
                 .orElseThrow(() -> new IOException("persistentvolumeclaim \"" + name + "\" not found"));
         String volumeName = claim.at("/spec/volumeName").asText();
@@ -39,12 +39,13 @@ record NodeVolumes(NodeApi api, String node, Path directory, boolean isIsolated,
         if (!home.isEmpty() && !home.equals(node)) {
             throw new IOException("the folder of the claim " + name + " is on the node " + home);
         } else if (!home.isEmpty()) {
-            return create(volume, claim, group);
+            return new ClaimedFolder.Provisioned(create(volume, claim, group));
         } else if (spec.path("volumeMode").asText().equals("Block") || !(spec.has("hostPath") || spec.has("local"))) {
             throw new IOException(
                     "the volume " + volumeName + " is not a folder: a node supports only local and hostPath");
         }
-        return PodVolumes.hostPath(
+        return new ClaimedFolder.OfHost(
+                volumeName,
                 spec.has("local")
                         ? spec.path("local").<ObjectNode>deepCopy().put("type", "Directory")
                         : spec.path("hostPath"));

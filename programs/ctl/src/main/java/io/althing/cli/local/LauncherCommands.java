@@ -64,18 +64,30 @@ public final class LauncherCommands {
         return List.of("--endpoints", String.join(",", endpoints), "--user", user);
     }
 
+    /// Returns the options that `up` passes on to the agent of the node, each followed by its value.
+    private static List<String> nodeSettings(LauncherArguments arguments) throws LauncherException {
+        List<String> words = new ArrayList<>();
+        arguments
+                .option("--ignore-protections", "names such as limits,seccompProfile")
+                .ifPresent(names -> words.addAll(List.of("--ignore-protections", names)));
+        arguments
+                .option("--privileged-namespaces", "names of namespaces such as default,shop")
+                .ifPresent(names -> words.addAll(List.of("--privileged-namespaces", names)));
+        return words;
+    }
+
     private void up(LauncherArguments arguments) throws LauncherException, IOException {
         ClusterFolder folder = arguments.folder();
         Optional<Integer> wanted = arguments.number("--members", LocalMember.COUNT_MAX);
         Optional<Integer> wantedClusters = arguments.number("--clusters", LocalMember.COUNT_MAX);
-        Optional<String> ignored = arguments.option("--ignore-protections", "names such as limits,seccompProfile");
+        List<String> nodeSettings = nodeSettings(arguments);
         boolean isDetached = arguments.flag("--detach");
         boolean hasContainers = arguments.flag("--containers");
         boolean hasNode = arguments.flag("--node") || hasContainers;
         boolean hasStandby = arguments.flag("--standby") || folder.hasStandby();
         arguments.end();
-        if (ignored.isPresent() && !hasNode) {
-            throw LauncherException.misused("--ignore-protections is a setting of the node: add --node.");
+        if (!nodeSettings.isEmpty() && !hasNode) {
+            throw LauncherException.misused(nodeSettings.getFirst() + " is a setting of the node: add --node.");
         }
         int count = memberCount(folder, wanted);
         int clusters = LocalShards.clusterCount(
@@ -97,7 +109,7 @@ public final class LauncherCommands {
             }
             if (hasNode) {
                 List<String> flags = new ArrayList<>(hasContainers ? List.of("--containers") : List.of());
-                ignored.ifPresent(names -> flags.addAll(List.of("--ignore-protections", names)));
+                flags.addAll(nodeSettings);
                 supervisor.startNode(flags);
             }
             announce(supervisor.folder());

@@ -6,6 +6,7 @@ import io.althing.feature.kubernetes.object.ApiResource;
 import io.althing.feature.kubernetes.object.ApiStatusException;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectJson;
+import io.althing.feature.kubernetes.object.PodHeaders;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -120,20 +121,58 @@ public final class NodeApi implements AutoCloseable {
                 .asText();
     }
 
-    /// Opens a TLS connection to a member, beginning with the one that is in use.
-    public Socket connect() throws IOException {
+    /// Opens a TLS connection on which a pod has only the rights of its service account. It begins
+    /// with the member that is in use.
+    ///
+    /// @param account the value of [PodHeaders#ACCOUNT]
+    public Socket connectForPod(String account) throws IOException {
         IOException failure = new IOException("no member is named");
         int first = current.get();
         for (int i = 0; i < members.size(); i++) {
-            var socket = new Socket();
             try {
-                return connect(socket, members.get((first + i) % members.size()));
-            } catch (IOException | GeneralSecurityException e) {
-                socket.close();
-                failure = new IOException(e);
+                return connectForPod(members.get((first + i) % members.size()), account);
+            } catch (IOException e) {
+                failure = e;
             }
         }
         throw failure;
+    }
+
+    private Socket connectForPod(URI member, String account) throws IOException {
+        Socket socket = connect(member);
+        PodAnnouncement response;
+        try {
+            response = PodAnnouncement.exchange(socket, account, timeout);
+        } catch (IOException e) {
+            socket.close();
+            throw e;
+        }
+        if (response.isAccepted()) {
+            return socket;
+        }
+        socket.close();
+        if (response.isOpen() && !account.equals(PodHeaders.ANY_ACCOUNT)) {
+            throw new IOException(member + " would give a container all rights, so containers cannot use the API."
+                    + " Upgrade the members, or turn on authentication");
+        }
+        return connect(member);
+    }
+
+    /// Asks one member whether it serves clients without a login, and at which hosts.
+    public PodAnnouncement openness(URI member) throws IOException {
+        try (Socket socket = connect(member)) {
+            return PodAnnouncement.exchange(socket, PodHeaders.ANY_ACCOUNT, timeout);
+        }
+    }
+
+    private Socket connect(URI member) throws IOException {
+        var socket = new Socket();
+        try {
+            return connect(socket, member);
+        } catch (IOException | GeneralSecurityException e) {
+            socket.close();
+            throw new IOException(member + " is not available: " + e, e);
+        }
     }
 
     /// Connects to one member. With an `http` URL, the agent does not verify its members. It still

@@ -1,10 +1,12 @@
 package io.althing.agent.node.oci;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.agent.node.runtime.NetworkRules;
 import io.althing.agent.node.runtime.PodFiles;
 import io.althing.agent.node.runtime.PodNetwork;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import java.io.IOException;
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -12,6 +14,10 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The network of a node's pods. A network namespace is their router, and the CNI plug-in `ptp`
 /// links each pod to it. The agent serves Services and the API in that namespace. All other traffic
@@ -42,6 +48,7 @@ final class CniNetwork implements PodNetwork {
     private final Path configuration;
     private final Path resolver;
     private volatile Process uplink;
+    private volatile NetworkRules rules = NetworkRules.NONE;
 
     CniNetwork(HostPrograms programs) throws IOException {
         this.programs = programs;
@@ -126,6 +133,54 @@ final class CniNetwork implements PodNetwork {
     @Override
     public boolean contains(String address) {
         return address.startsWith("10.88.");
+    }
+
+    @Override
+    public NetworkRules rules() {
+        return rules;
+    }
+
+    @Override
+    public synchronized void enforce(NetworkRules next) throws IOException {
+        String table = filterTable(next);
+        if (!table.equals(filterTable(rules))) {
+            Path file = Files.writeString(programs.directory().resolve("filter.rules"), table);
+            programs.run(router.enter("sh", "-c", "exec iptables-restore --wait <\"$0\"", file.toString()));
+        }
+        rules = next;
+    }
+
+    /// Returns the router's rules for `iptables-restore`, which replaces the table atomically. Each
+    /// team has a chain that accepts packets for the team's own pods. All other packets of the team
+    /// go on to the chain `teams`, which rejects those for the pods of any team, unless a pod is shared.
+    private static String filterTable(NetworkRules rules) {
+        Set<String> chains = new TreeSet<>(Set.of("teams"));
+        Set<String> first = new TreeSet<>();
+        Set<String> last = new TreeSet<>();
+        // A shared pod must be able to respond to the pods of other teams.
+        last.add("-I teams -m conntrack --ctstate ESTABLISHED,RELATED --ctdir REPLY -j ACCEPT");
+        List<String> teams = rules.teams().stream().sorted().toList();
+        // Pods have only IPv4 addresses.
+        rules.closed().stream()
+                .filter(Inet4Address.class::isInstance)
+                .forEach(each -> first.add("-A FORWARD -o uplink -d " + each.getHostAddress() + " -j REJECT"));
+        rules.pods().forEach((address, pod) -> {
+            // The name of a team can be too long for that of a chain.
+            int index = teams.indexOf(NetworkRules.teamOf(pod.namespace(), rules.teams()));
+            if (index >= 0) {
+                String chain = "team" + index;
+                chains.add(chain);
+                first.add("-A " + chain + " -d " + address.getHostAddress() + " -j ACCEPT");
+                if (!rules.isShared(pod.namespace(), address)) {
+                    first.add("-A teams -d " + address.getHostAddress() + " -j REJECT");
+                }
+                last.add("-A " + chain + " -j teams");
+                last.add("-A FORWARD -s " + address.getHostAddress() + " -j " + chain);
+            }
+        });
+        return Stream.of(chains.stream().map(each -> ":" + each + " - [0:0]"), first.stream(), last.stream())
+                .flatMap(lines -> lines)
+                .collect(Collectors.joining("\n", "*filter\n", "\nCOMMIT\n"));
     }
 
     @Override

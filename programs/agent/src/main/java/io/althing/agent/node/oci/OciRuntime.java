@@ -11,7 +11,6 @@ import io.althing.agent.node.runtime.PodNetwork;
 import io.althing.agent.node.runtime.PodSandbox;
 import io.althing.agent.node.runtime.PrivateView;
 import io.althing.agent.node.runtime.RunningContainer;
-import io.althing.feature.kubernetes.admission.PodSecurity;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import java.io.IOException;
@@ -39,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 public final class OciRuntime implements ContainerRuntime {
     private static final System.Logger LOG = System.getLogger(OciRuntime.class.getName());
     private static final List<String> PROGRAMS =
-            List.of("runc", "skopeo", "umoci", "slirp4netns", "ptp", "ip", "iptables");
+            List.of("runc", "skopeo", "umoci", "slirp4netns", "ptp", "ip", "iptables", "iptables-restore");
 
     /// @param defaults the output of `runc spec`
     private record Machine(JsonNode defaults, KernelRights rights, ImageStore images, CniNetwork network) {}
@@ -101,14 +100,9 @@ public final class OciRuntime implements ContainerRuntime {
         return machine == null ? null : machine.network;
     }
 
-    /// The permission is a flag and not a label, so that no right in the cluster can grant it.
     @Override
     public void admit(ObjectNode pod) throws ContainerException {
-        String violations = PodSecurity.baselineViolations(pod);
-        if (!violations.isEmpty() && !settings.privilegedNamespaces().contains(Metadata.namespace(pod))) {
-            throw ContainerException.ofConfiguration("the pod requests access to its node: " + violations
-                    + ". Remove that, or ask the operator to add the namespace to the agent's --privileged-namespaces");
-        } else if (!pod.at("/spec/hostNetwork").asBoolean()
+        if (!pod.at("/spec/hostNetwork").asBoolean()
                 && pod.path("spec").findValues("hostPort").stream().anyMatch(each -> each.asInt() != 0)) {
             throw ContainerException.ofConfiguration(
                     "a container cannot have a hostPort. Use a Service with a node port, or hostNetwork");
@@ -193,7 +187,8 @@ public final class OciRuntime implements ContainerRuntime {
             this.host = host;
             this.pod = pod;
             this.namespaces = new LinuxNamespaces(
-                    programs, CniNetwork.POD_SETUP + "mount -n -t tmpfs -o size=64m,nosuid,nodev shm \"$HOME/shm\"");
+                    programs,
+                    CniNetwork.POD_SETUP + "mount -n -t tmpfs -o size=64m,nosuid,nodev,noexec shm \"$HOME/shm\"");
         }
 
         @Override

@@ -9,8 +9,4 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param archives the folder with OCI archives; null for none
 /// @param keepTime how long an image stays after its last pod has ended
-public record OciSettings(
-        @Nullable Path archives,
-        List<String> insecureRegistries,
-        List<String> privilegedNamespaces,
-        Duration keepTime) {}
+public record OciSettings(@Nullable Path archives, List<String> insecureRegistries, Duration keepTime) {}

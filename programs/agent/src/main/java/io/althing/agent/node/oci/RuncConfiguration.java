@@ -8,15 +8,17 @@ import io.althing.agent.node.runtime.ContainerSpec;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.object.Quantity;
 import io.althing.store.data.Limit;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// Builds the `config.json` of the OCI runtime specification for one container. It starts from the
-/// output of `runc spec`, which has the usual mounts, masks parts of `/proc`, and denies devices.
+/// output of `runc spec`, which has the usual mounts and denies devices.
 final class RuncConfiguration {
     @Limit(
             of = "processes and threads of one container",
@@ -26,6 +28,32 @@ final class RuncConfiguration {
 
     private static final long CPU_PERIOD_MICROS = 100_000;
     private static final long CPU_MILLIS_MIN = 10;
+
+    /// The paths that Kubernetes and containerd hide. They show the state of the whole machine, and
+    /// some are side channels to other containers. The list of `runc spec` is shorter.
+    private static final List<String> MASKED_PATHS = Stream.concat(
+                    Stream.of(
+                            "/proc/acpi",
+                            "/proc/asound",
+                            "/proc/interrupts",
+                            "/proc/kcore",
+                            "/proc/keys",
+                            "/proc/latency_stats",
+                            "/proc/sched_debug",
+                            "/proc/scsi",
+                            "/proc/timer_list",
+                            "/proc/timer_stats",
+                            "/sys/devices/virtual/powercap",
+                            "/sys/firmware"),
+                    Stream.ofNullable(new File("/sys/devices/system/cpu").listFiles())
+                            .flatMap(Stream::of)
+                            .map(cpu -> new File(cpu, "thermal_throttle"))
+                            .filter(File::exists)
+                            .map(File::getPath))
+            .toList();
+
+    private static final List<String> READ_ONLY_PATHS =
+            List.of("/proc/bus", "/proc/fs", "/proc/irq", "/proc/sys", "/proc/sysrq-trigger");
 
     private final ObjectNode root;
     private final ObjectNode process;
@@ -82,9 +110,16 @@ final class RuncConfiguration {
             mounts.forEach(each -> each.withArrayProperty("options")
                     .removeIf(option -> option.asText().equals("ro")));
             bind("/dev", Path.of("/dev"), false);
-        } else if (!profile.equals("Unconfined")) {
-            linux.set("seccomp", rights.seccomp(capabilities));
-            linux.withArrayProperty("maskedPaths").add("/proc/keys");
+            return;
+        }
+        linux.putPOJO("maskedPaths", MASKED_PATHS).putPOJO("readonlyPaths", READ_ONLY_PATHS);
+        for (JsonNode mount : root.path("mounts")) {
+            if (mount instanceof ObjectNode proc && proc.path("type").asText().equals("proc")) {
+                proc.putArray("options").add("nosuid").add("noexec").add("nodev");
+            }
+        }
+        if (!profile.equals("Unconfined")) {
+            linux.set("seccomp", SeccompProfile.of(System.getProperty("os.arch"), capabilities));
         }
     }
 

@@ -10,6 +10,25 @@ import org.jspecify.annotations.Nullable;
 /// What a node provides so that its pods can use the cluster: names, the API, and claimed folders.
 /// Implementations must be thread-safe.
 public interface ClusterAccess {
+    /// The folder of a claim.
+    sealed interface ClaimedFolder {
+        /// A folder that the node has created for this claim only.
+        record Provisioned(Path path) implements ClaimedFolder {}
+
+        /// A path that a PersistentVolume names. Only [HostAccess] may resolve it.
+        ///
+        /// @param source a `hostPath` source
+        record OfHost(String volume, JsonNode source) implements ClaimedFolder {}
+    }
+
+    /// Makes sure that [#belongsToTeam] knows a namespace. It may block.
+    void learnTeamOf(String namespace) throws IOException;
+
+    boolean belongsToTeam(String namespace);
+
+    /// Restricts the connections of a pod until [#release]. Call it before a container starts.
+    void confine(JsonNode pod, InetAddress address) throws IOException;
+
     /// Returns why pods cannot get a [PrivateView] on this node, or the empty string if they can.
     String obstacleToViews();
 
@@ -29,8 +48,8 @@ public interface ClusterAccess {
     /// @param audience empty for the API
     String token(JsonNode pod, String audience, long lifeSeconds) throws IOException;
 
-    /// Returns the folder of a bound claim, and creates it if it is new.
+    /// Returns the folder of a bound claim, and creates a provisioned folder if it is new.
     ///
     /// @param group the gid that needs access to the folder; null if only the agent does
-    Path folderOf(String namespace, String claim, @Nullable Integer group) throws IOException;
+    ClaimedFolder folderOf(String namespace, String claim, @Nullable Integer group) throws IOException;
 }

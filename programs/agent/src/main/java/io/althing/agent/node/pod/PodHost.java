@@ -21,6 +21,7 @@ import java.util.function.Supplier;
 /// @param services supplies all Services of the cluster
 /// @param networkPolicies supplies all NetworkPolicies of the cluster
 /// @param ignoredProtections names from [MissingProtections#NAMES]
+/// @param privilegedNamespaces the namespaces whose pods may access the node; see [HostAccess]
 /// @param backOff the delay before the second restart of a container; it doubles with each further
 ///     restart
 /// @param refreshInterval the time between two reads of the ConfigMaps and Secrets of a pod
@@ -35,6 +36,7 @@ public record PodHost(
         Supplier<Collection<ObjectNode>> services,
         Supplier<Collection<ObjectNode>> networkPolicies,
         Set<String> ignoredProtections,
+        Set<String> privilegedNamespaces,
         Consumer<NodeEvent> events,
         Draining draining,
         Duration backOff,

@@ -12,7 +12,6 @@ import io.althing.feature.kubernetes.object.Quantity;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -166,7 +165,7 @@ final class PodReferences {
                         Map.entry("namespace", Metadata.namespace(pod.get())));
     }
 
-    Path folderOf(String claim, @Nullable Integer group) throws IOException {
+    ClusterAccess.ClaimedFolder folderOf(String claim, @Nullable Integer group) throws IOException {
         return host.cluster().folderOf(Metadata.namespace(pod.get()), claim, group);
     }
 

@@ -28,6 +28,7 @@ final class PodSetup {
     private final PodHost host;
     private final Path directory;
     private final PodReferences references;
+    private final HostAccess hostAccess;
     private final PodVolumes volumes;
     private final Wakeups wakeups = new Wakeups();
     private final AtomicLong changes = new AtomicLong();
@@ -42,8 +43,12 @@ final class PodSetup {
         this.pod = pod;
         this.directory = directory;
         this.references = new PodReferences(host, this::pod, this::address);
+        this.hostAccess = new HostAccess(host, this::pod);
         this.volumes = new PodVolumes(
-                directory.resolve("volumes"), references, host.runtime().isolates());
+                directory.resolve("volumes"),
+                references,
+                hostAccess,
+                host.runtime().isolates());
     }
 
     PodHost host() {
@@ -98,11 +103,25 @@ final class PodSetup {
         return sandbox instanceof PodSandbox own ? own.address().orElse(host.address()) : host.address();
     }
 
+    /// Checks that the node may and can run the pod. Call it before anything is created for the pod.
+    void admit() throws ContainerException {
+        try {
+            host.cluster().learnTeamOf(Metadata.namespace(pod));
+        } catch (IOException e) {
+            throw ContainerException.ofConfiguration("cannot find the team of the namespace: " + e.getMessage());
+        }
+        if (hostAccess.refusal().orElse(null) instanceof String why) {
+            throw ContainerException.ofConfiguration(why);
+        }
+        host.runtime().admit(pod);
+    }
+
     /// Creates the sandbox, the names and the ports. It can be repeated after a failure.
     void prepareNetwork() throws IOException {
         if (sandbox == null) {
             sandbox = host.runtime().open(pod);
         }
+        host.cluster().confine(pod, address());
         prepareNames();
         if (!isIsolated()) {
             ports = host.ports().assign(pod);
@@ -163,10 +182,12 @@ final class PodSetup {
     }
 
     /// Checks again whether the pod needs a protection that the node cannot provide. The result can
-    /// change at any time, because a NetworkPolicy can start or stop selecting the pod.
+    /// change at any time, because a NetworkPolicy can start or stop selecting the pod, and a new
+    /// team can take over the pod's namespace.
     synchronized void checkProtections() {
-        Optional<String> current =
-                MissingProtections.refusal(pod, host.networkPolicies().get(), host.ignoredProtections(), isIsolated());
+        Optional<String> current = MissingProtections.refusal(
+                        pod, host.networkPolicies().get(), host.ignoredProtections(), isIsolated())
+                .or(hostAccess::refusal);
         if (!current.equals(refusal)) {
             refusal = current;
             changed();

@@ -1,6 +1,7 @@
 package io.althing.agent.node.pod;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.althing.agent.node.pod.ClusterAccess.ClaimedFolder;
 import io.althing.agent.node.runtime.ContainerException;
 import io.althing.agent.node.runtime.ContainerSpec;
 import io.althing.agent.node.runtime.PodFiles;
@@ -17,7 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// Provides the volumes of a pod as directories. Only one thread at a time may prepare volumes.
-public final class PodVolumes {
+final class PodVolumes {
     private static final int DEFAULT_MODE = 0644;
 
     /// The volume with the files of the service account. No volume of a pod can have this name.
@@ -25,6 +26,7 @@ public final class PodVolumes {
 
     private final Path directory;
     private final PodReferences references;
+    private final HostAccess hostAccess;
     private final boolean isIsolated;
     private final Set<String> readOnlyClaims = ConcurrentHashMap.newKeySet();
     private final Map<String, Path> paths = new ConcurrentHashMap<>();
@@ -32,7 +34,8 @@ public final class PodVolumes {
     private volatile @Nullable Integer group;
     private volatile int addedMode;
 
-    PodVolumes(Path directory, PodReferences references, boolean isIsolated) {
+    PodVolumes(Path directory, PodReferences references, HostAccess hostAccess, boolean isIsolated) {
+        this.hostAccess = hostAccess;
         this.isIsolated = isIsolated;
         this.directory = directory;
         this.references = references;
@@ -92,7 +95,11 @@ public final class PodVolumes {
     void prepare(JsonNode volume) throws IOException, ContainerException {
         String name = volume.path("name").asText();
         if (volume.has("hostPath")) {
-            paths.put(name, paths.containsKey(name) ? paths.get(name) : hostPath(volume.path("hostPath")));
+            paths.put(
+                    name,
+                    paths.containsKey(name)
+                            ? paths.get(name)
+                            : hostAccess.path(volume.path("hostPath"), "the volume " + name));
             return;
         } else if (volume.has("persistentVolumeClaim")) {
             if (volume.at("/persistentVolumeClaim/readOnly").asBoolean()) {
@@ -101,8 +108,7 @@ public final class PodVolumes {
             if (!paths.containsKey(name)) {
                 paths.put(
                         name,
-                        references.folderOf(
-                                volume.at("/persistentVolumeClaim/claimName").asText(), group));
+                        folderOf(volume.at("/persistentVolumeClaim/claimName").asText()));
             }
             return;
         }
@@ -134,6 +140,14 @@ public final class PodVolumes {
             }
         }
         paths.put(name, path);
+    }
+
+    private Path folderOf(String claim) throws IOException, ContainerException {
+        return switch (references.folderOf(claim, group)) {
+            case ClaimedFolder.Provisioned(var path) -> path;
+            case ClaimedFolder.OfHost(var volume, var source) ->
+                hostAccess.path(source, "the PersistentVolume " + volume);
+        };
     }
 
     private void add(JsonNode holder, int defaultMode, Map<String, VolumeFiles.Content> files)
@@ -185,24 +199,5 @@ public final class PodVolumes {
                 item.path("path").asText(),
                 new VolumeFiles.Content(
                         ByteBuffer.wrap(value), item.path("mode").asInt(mode)));
-    }
-
-    /// Returns the path of a `hostPath` source, after the check or the creation that its type asks
-    /// for.
-    public static Path hostPath(JsonNode source) throws IOException {
-        Path path = Path.of("/").resolve(source.path("path").asText());
-        String type = source.path("type").asText("");
-        if (type.equals("DirectoryOrCreate") && !Files.exists(path)) {
-            Files.createDirectories(path);
-        } else if (type.equals("FileOrCreate") && !Files.exists(path)) {
-            Files.createFile(path);
-        }
-        boolean isRight = type.startsWith("Directory")
-                ? Files.isDirectory(path)
-                : type.startsWith("File") ? Files.isRegularFile(path) : type.isEmpty() || Files.exists(path);
-        if (!isRight) {
-            throw new IOException("hostPath type check failed: " + path + " is not a " + type.replace("OrCreate", ""));
-        }
-        return path;
     }
 }

@@ -186,7 +186,7 @@ public final class PodWorker {
             cannotPrepare("CommandsDisabled", "this node runs no commands: start its agent with --enable-commands");
         }
         try {
-            setup.host().runtime().admit(pod());
+            setup.admit();
             return setup.host().runsCommands();
         } catch (ContainerException e) {
             cannotPrepare("Failed", e.reason(), String.valueOf(e.getMessage()));

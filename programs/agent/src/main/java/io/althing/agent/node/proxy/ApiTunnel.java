@@ -1,6 +1,11 @@
 package io.althing.agent.node.proxy;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.althing.agent.node.api.RepeatedFailure;
+import io.althing.agent.node.runtime.NetworkRules;
 import io.althing.agent.node.runtime.PodNetwork;
+import io.althing.feature.kubernetes.object.PodHeaders;
+import io.althing.feature.kubernetes.rbac.Authorization;
 import io.althing.store.data.Limit;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -39,7 +44,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Gives the pods of a node one address for the API, which keeps working when a member fails. The
 /// tunnel has its own certificate, because that of a member need not name this address. It adds no
-/// credentials: each request carries the pod's own token.
+/// credentials: each request carries the pod's own token. But it tells the member which pod has opened
+/// the connection, so that the pod gains nothing by omitting or forging its token.
 public final class ApiTunnel implements AutoCloseable {
     @Limit(
             of = "connections of one node's pods to Kubernetes' API",
@@ -56,18 +62,24 @@ public final class ApiTunnel implements AutoCloseable {
 
     /// Opens a connection to a member that is available.
     public interface Members {
-        Socket connect() throws IOException;
+        /// @param account the value of [PodHeaders#ACCOUNT]
+        Socket connect(String account) throws IOException;
     }
 
     private final ServerSocket listener;
     private final List<ServerSocket> listeners = new ArrayList<>();
+    private final @Nullable PodNetwork pods;
     private final SSLContext tls;
     private final String certificate;
     private final Semaphore permits = new Semaphore(CONNECTIONS_MAX);
 
+    @GuardedBy("itself")
+    private final RepeatedFailure failure = new RepeatedFailure("connect a pod to the API");
+
     /// @param nodeId distinguishes the agents of one machine
     /// @param pods a second network in which the tunnel listens at the same address; null for none
     public ApiTunnel(String nodeId, @Nullable PodNetwork pods) throws IOException {
+        this.pods = pods;
         this.listener = listen(ServiceNames.loopbackFor(nodeId), pods != null);
         listeners.add(listener);
         if (pods != null) {
@@ -139,16 +151,18 @@ public final class ApiTunnel implements AutoCloseable {
     }
 
     public void start(Members members) {
-        listeners.forEach(each -> ProxiedConnections.accept(each, permits, client -> serve(client, members)));
+        listeners.forEach(each -> ProxiedConnections.accept(
+                each, permits, client -> serve(client, each.equals(listener) ? null : pods, members)));
     }
 
-    private void serve(Socket plain, Members members) {
+    /// @param network the network from which the connection comes; null for that of the machine
+    private void serve(Socket plain, @Nullable PodNetwork network, Members members) {
         try (plain;
                 var client = (SSLSocket) tls.getSocketFactory().createSocket(plain, null, true)) {
             client.setSoTimeout(HANDSHAKE_MILLIS);
             client.startHandshake();
             client.setSoTimeout(0);
-            try (Socket member = members.connect()) {
+            try (Socket member = connect(members, accountOf(plain, network))) {
                 Thread.startVirtualThread(() -> {
                     ProxiedConnections.copy(member, client);
                     ProxiedConnections.close(client);
@@ -159,6 +173,31 @@ public final class ApiTunnel implements AutoCloseable {
             // The client sees a closed connection, and tries again.
         } finally {
             permits.release();
+        }
+    }
+
+    /// Identifies a container by its address. Without the capability `NET_RAW`, it cannot use another.
+    private static String accountOf(Socket client, @Nullable PodNetwork network) throws IOException {
+        if (network == null) {
+            return PodHeaders.ANY_ACCOUNT;
+        } else if (network.rules().pods().get(client.getInetAddress()) instanceof NetworkRules.Pod pod) {
+            return Authorization.SERVICE_ACCOUNT_PREFIX + pod.namespace() + ":" + pod.account();
+        }
+        throw new IOException("no pod has the address " + client.getInetAddress());
+    }
+
+    private Socket connect(Members members, String account) throws IOException {
+        try {
+            Socket member = members.connect(account);
+            synchronized (failure) {
+                failure.succeeded();
+            }
+            return member;
+        } catch (IOException e) {
+            synchronized (failure) {
+                failure.failed(e);
+            }
+            throw e;
         }
     }
 

@@ -1,6 +1,7 @@
 package io.althing.agent.node.proxy;
 
 import io.althing.agent.node.api.Wakeups;
+import io.althing.agent.node.runtime.NetworkRules;
 import io.althing.agent.node.runtime.PodNetwork;
 import io.althing.store.data.Limit;
 import java.io.Closeable;
@@ -53,15 +54,25 @@ public final class ProxiedConnections {
     /// Serves a client connection in the background, or resets it if there are too many
     /// connections.
     ///
+    /// @param namespace the namespace of the Service
     /// @param backends the backends, in the order in which they are tried
-    void serve(Socket client, List<InetSocketAddress> backends) {
+    void serve(Socket client, String namespace, List<InetSocketAddress> backends) {
         if (!permits.tryAcquire()) {
             reset(client);
             return;
         }
         Thread.startVirtualThread(() -> {
             try {
-                connect(client, backends);
+                NetworkRules rules = pods == null ? NetworkRules.NONE : pods.rules();
+                connect(
+                        client,
+                        backends.stream()
+                                .filter(each -> rules.allowsProxying(
+                                        client.getInetAddress(),
+                                        namespace,
+                                        client.getLocalAddress(),
+                                        each.getAddress()))
+                                .toList());
             } finally {
                 open.remove(client);
                 permits.release();

@@ -1,5 +1,6 @@
 package io.althing.agent.node.proxy;
 
+import io.althing.feature.kubernetes.object.Metadata;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -43,7 +44,8 @@ final class ServiceListener implements AutoCloseable {
                 try {
                     Socket client = socket.accept();
                     if (route.allowsClient().test((InetSocketAddress) client.getRemoteSocketAddress())) {
-                        connections.serve(client, backendsFor(client.getInetAddress()));
+                        connections.serve(
+                                client, Metadata.namespace(route.service()), backendsFor(client.getInetAddress()));
                     } else {
                         client.close();
                     }

@@ -19,8 +19,7 @@ public interface ContainerRuntime {
         return null;
     }
 
-    /// Checks that a pod has the permission for what it requests. Call it before anything is
-    /// created for the pod.
+    /// Checks that this runtime supports what a pod requests.
     default void admit(ObjectNode pod) throws ContainerException {}
 
     /// Creates the sandbox of a pod.

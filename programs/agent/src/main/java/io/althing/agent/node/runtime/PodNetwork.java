@@ -9,6 +9,12 @@ public interface PodNetwork {
     /// Returns whether an IP address belongs to this network. All nodes use the same range.
     boolean contains(String address);
 
+    /// Returns the rules that are in force.
+    NetworkRules rules();
+
+    /// Replaces the rules. If this fails, the previous rules stay in force.
+    void enforce(NetworkRules rules) throws IOException;
+
     /// Returns an unconnected socket that can reach pods.
     Socket newSocket() throws IOException;
 

@@ -28,8 +28,7 @@ class ImageStoreTest {
             """.formatted("0".repeat(64)));
         programs.run("tar", "-cf", "big.tar", "index.json");
         var freeBytes = new AtomicLong();
-        var store = new ImageStore(
-                programs, new OciSettings(folder, List.of(), List.of(), Duration.ofDays(1)), freeBytes::get);
+        var store = new ImageStore(programs, new OciSettings(folder, List.of(), Duration.ofDays(1)), freeBytes::get);
         Path unused = Files.createDirectory(folder.resolve("images/unused"));
         var request = new ImageRequest(ObjectJson.object().put("image", "big:1"), List.of(), () -> {}, () -> false);
 

@@ -51,6 +51,21 @@ class PodProtectionsTest {
     }
 
     @Test
+    void aPlainProcessIsStoppedWhenItsNamespaceBecomesThatOfATeam() throws IOException {
+        PodWorker pod = pods.start("{containers: [{name: a, command: [sleep, '600']}]}");
+        await(pod, "/phase", "Running");
+
+        pods.belongsToTeam = true;
+
+        await(
+                pod,
+                () -> status(pod)
+                        .at("/containerStatuses/0/state/waiting/message")
+                        .asText()
+                        .contains("--privileged-namespaces"));
+    }
+
+    @Test
     void aPodRunsAsItsUserOrNotAtAll() throws IOException {
         String output = run(
                 "securityContext: {runAsUser: 1, runAsGroup: 54322, runAsNonRoot: true, supplementalGroups: [54323]}",

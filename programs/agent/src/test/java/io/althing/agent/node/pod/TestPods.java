@@ -39,6 +39,7 @@ final class TestPods implements AutoCloseable, ClusterAccess {
     final Set<String> ignoredProtections = ConcurrentHashMap.newKeySet();
 
     volatile boolean isClusterAway;
+    volatile boolean belongsToTeam;
     boolean runsCommands = true;
 
     private final Path folder;
@@ -73,6 +74,7 @@ final class TestPods implements AutoCloseable, ClusterAccess {
                         + " spec: {clusterIP: 127.96.0.9, ports: [{port: 5432}]}}")),
                 () -> networkPolicies,
                 ignoredProtections,
+                Set.of(),
                 event -> {
                     if (!event.reason().equals("NoPodNamespaces")) {
                         events.add(event);
@@ -93,6 +95,17 @@ final class TestPods implements AutoCloseable, ClusterAccess {
         }
         return Optional.ofNullable(objects.get(name));
     }
+
+    @Override
+    public void learnTeamOf(String namespace) {}
+
+    @Override
+    public boolean belongsToTeam(String namespace) {
+        return belongsToTeam;
+    }
+
+    @Override
+    public void confine(JsonNode pod, InetAddress address) {}
 
     @Override
     public String obstacleToViews() {
@@ -123,7 +136,7 @@ final class TestPods implements AutoCloseable, ClusterAccess {
     }
 
     @Override
-    public Path folderOf(String namespace, String claim, @Nullable Integer group) throws IOException {
+    public ClaimedFolder folderOf(String namespace, String claim, @Nullable Integer group) throws IOException {
         throw new IOException("there are no claims");
     }
 

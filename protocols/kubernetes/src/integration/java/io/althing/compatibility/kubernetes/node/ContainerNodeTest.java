@@ -46,17 +46,8 @@ class ContainerNodeTest {
     static void start(@TempDir Path temporary) throws IOException {
         NodeCluster.containerEnvironment();
         folder = temporary;
-        ChildProgram.of("sh", "-ec", """
-            umask 022
-            mkdir -p archives files/bin files/etc
-            cp "$0" files/bin/busybox
-            for name in $("$0" --list); do [ $name = busybox ] || ln files/bin/busybox files/bin/$name; done
-            echo app:x:1234:77::/home/app:/bin/sh >files/etc/passwd
-            echo extra:x:88:app >files/etc/group
-            """, ForeignPrograms.find("busybox").toString())
-                .in(folder)
-                .run()
-                .orThrow();
+        TestImage.busyboxFiles(folder);
+        Files.createDirectory(folder.resolve("archives"));
         busybox().archive(folder.resolve("archives/box.tar"), "box:1");
         Files.writeString(
                 folder.resolve("users"), "ann:" + OpenBSDBCrypt.generate("right".toCharArray(), new byte[16], 4));
@@ -388,6 +379,47 @@ class ContainerNodeTest {
                 .isEqualTo(Files.readSymbolicLink(Path.of("/proc/self/ns/net")) + "\n"
                         + Files.readSymbolicLink(Path.of("/proc/self/ns/pid")));
         assertThat(folder.resolve("host/file")).exists();
+    }
+
+    @Test
+    void aVolumeWithAPathOfTheNodeNeedsThatPermissionToo() throws IOException {
+        Path existing = Files.createDirectory(folder.resolve("existing"));
+        Map.of(
+                        "by-path", "hostPath: {type: DirectoryOrCreate, path: " + existing + "/created}",
+                        "by-local", "local: {path: " + existing + "}")
+                .forEach((name, source) -> {
+                    String sizes = "storageClassName: " + name + ", accessModes: [ReadWriteOnce], ";
+                    cluster.ok("POST", "/api/v1/persistentvolumes", """
+                        {metadata: {name: %s}, spec: {%s capacity: {storage: 1Gi}, %s, nodeAffinity: {required:
+                          {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/os, operator: Exists}]}]}}}}
+                        """.formatted(name, sizes, source));
+                    cluster.ok(
+                            "POST",
+                            "persistentvolumeclaims",
+                            "{metadata: {name: %s}, spec: {%s resources: {requests: {storage: 1Gi}}}}"
+                                    .formatted(name, sizes));
+                    create(
+                            name,
+                            "volumes: [{name: v, persistentVolumeClaim: {claimName: " + name + "}}]",
+                            "volumeMounts: [{name: v, mountPath: /v}]",
+                            "touch /v/file");
+                    JsonNode pod = cluster.await(
+                            "pods/" + name,
+                            each -> each.at(STATUS + "/state").toString().matches(".*(terminated|privileged).*"));
+                    assertThat(pod.at(STATUS + "/state/waiting/message").asText())
+                            .contains("the PersistentVolume " + name, "--privileged-namespaces");
+                    cluster.ok("DELETE", "pods/" + name, "");
+                });
+        assertThat(existing).isEmptyDirectory();
+    }
+
+    @Test
+    void aContainerCannotCreateNamespacesOrReadTheMaskedPaths() {
+        assertThat(run("confined", "securityContext: {runAsUser: 9, seccompProfile: {type: RuntimeDefault}}", "", """
+            unshare -Urn echo escaped
+            for path in /proc/interrupts /proc/keys /proc/timer_list; do head -c 1 $path 2>/dev/null; done
+            ls -A /sys/firmware /proc/acpi 2>/dev/null | grep '^[^/]'; true"""))
+                .matches("unshare: .*Operation not permitted");
     }
 
     @Test

@@ -101,8 +101,11 @@ final class NodeCluster implements AutoCloseable {
         return agent;
     }
 
-    /// @param resource such as `pods/web`
+    /// @param resource such as `pods/web` in the namespace `default`, or a whole path
     static String path(String resource) {
+        if (resource.startsWith("/")) {
+            return resource;
+        }
         String group = resource.matches("(deployments|statefulsets|daemonsets).*")
                 ? "/apis/apps/v1"
                 : resource.startsWith("jobs") ? "/apis/batch/v1" : "/api/v1";

@@ -86,11 +86,23 @@ class TeamHostsTest {
                         """);
             }
             Path token = Files.writeString(folder.resolve("token"), "node-a:secret");
-            cluster.startNode("a", "--enable-commands --pod-ports 9480-9499 --token-file " + token);
+            cluster.startNode(
+                    "a", "--enable-commands --privileged-namespaces shop --pod-ports 9480-9499 --token-file " + token);
 
             assertThat(hostsIn(cluster, "shop", "web.shop web.default link.default"))
                     .doesNotContain(".bank", "link.shop");
             assertThat(hostsIn(cluster, "default", "web.bank link.bank")).contains("web.bank", "link.bank");
+            // A plain process could read the Secrets of all pods on its node.
+            cluster.token = "root:secret";
+            create(cluster, "/api/v1/namespaces/bank/pods", """
+                    {metadata: {name: spy}, spec: {nodeName: a, containers: [{name: a, image: none, command: [id]}]}}
+                    """);
+            assertThat(cluster.await(
+                                    "/api/v1/namespaces/bank/pods/spy",
+                                    pod -> pod.toString().matches(".*(terminated|CreateContainerConfigError).*"))
+                            .toString())
+                    .contains("plain process", "--privileged-namespaces")
+                    .doesNotContain("terminated");
             for (String list : List.of("services", "namespaces/shop/services", "namespaces")) {
                 assertThat(get(cluster, "sam", list + "?althingTeams=true")).doesNotContain("\"bank\"");
             }

@@ -18,6 +18,22 @@ public final class TestImage {
         run("umoci", "new", "--image=layout:image");
     }
 
+    /// Creates the folder `files` with BusyBox and the user `app`, and returns its path.
+    static Path busyboxFiles(Path parent) throws IOException {
+        ChildProgram.of("sh", "-ec", """
+            umask 022
+            mkdir -p files/bin files/etc
+            cp "$0" files/bin/busybox
+            for name in $("$0" --list); do [ $name = busybox ] || ln files/bin/busybox files/bin/$name; done
+            echo app:x:1234:77::/home/app:/bin/sh >files/etc/passwd
+            echo extra:x:88:app >files/etc/group
+            """, ForeignPrograms.find("busybox").toString())
+                .in(parent)
+                .run()
+                .orThrow();
+        return parent.resolve("files");
+    }
+
     /// Adds a layer with the content of a folder.
     ///
     /// @param options further arguments of `tar`
