@@ -58,6 +58,17 @@ class TeamRestoreTest {
     }
 
     @Test
+    void nobodyIsAskedToConfirmWhatWouldFail() {
+        try (var cluster = TestCluster.inJvm(1).startAll()) {
+            CliRunner ctl = CliRunner.of(cluster).typing("yes");
+
+            assertThat(ctl.run("team", "delete-data", "nobody").code()).isOne();
+            assertThat(ctl.run("team", "restore", "nobody", "--file", "missing").code()).isOne();
+            assertThat(ctl.questions()).isEmpty();
+        }
+    }
+
+    @Test
     void theReplacedDataIsSavedAlsoIfAKilledExportHasLeftTheTeamFrozen() {
         try (var cluster = TestCluster.inJvm(1).startAll()) {
             Path file = folder.resolve("shop.export");
@@ -69,7 +80,7 @@ class TeamRestoreTest {
 
             String notes = ok(cluster, "team restore shop --yes --file " + file).err();
             assertThat(ok(cluster, "get shop/key").out()).contains("old");
-            assertThat(notes).contains(file + ".replaced-");
+            assertThat(notes).contains("rows that differ: etcd 1", file + ".replaced-");
             ok(cluster, "team restore shop --yes --file " + notes.replaceFirst("(?s).*--file (\\S+).*", "$1"));
             assertThat(ok(cluster, "get shop/key").out()).contains("newest");
         }

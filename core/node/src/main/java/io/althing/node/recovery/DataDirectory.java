@@ -175,6 +175,13 @@ public record DataDirectory(
                 : journal.toAbsolutePath().normalize().toString();
     }
 
+    /// Returns the path of the journal that the identity file names, or else the default path.
+    static Path recordedJournal(Disk disk, Path root) throws IOException {
+        Path file = root.resolve("identity");
+        String text = disk.exists(file) ? read(disk, file) : "";
+        return text.contains("\njournal=") ? root.resolve(value(text, "journal")) : root.resolve("journal");
+    }
+
     private static void checkJournal(Path root, Path journal, String text) throws MemberStartException {
         String recorded = text.contains("\njournal=") ? value(text, "journal") : "";
         if (!recorded.equals(elsewhere(root, journal))) {

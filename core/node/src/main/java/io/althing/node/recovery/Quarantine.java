@@ -14,10 +14,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Sets aside the damaged files of a data directory. The member may have lost votes and entries
 /// that other members rely on, so it must not continue. Instead, the cluster adds a new member in
 /// its place, which starts empty. The damaged files are kept in a `quarantine-N` subdirectory.
+///
+/// A history that an operator gives up is kept in such a directory too.
 public final class Quarantine {
     private static final String MARKER = "damaged";
     private static final String INTERRUPTED = "the replacement of its files was interrupted";
@@ -29,6 +33,14 @@ public final class Quarantine {
     /// How many directories with damaged files are kept. Each is a whole copy of the data, so a
     /// disk that keeps damaging files would otherwise fill up.
     private static final int DAMAGED_KEPT = 2;
+
+    /// The marker's text during [#setAside]. The name of the quarantine directory follows it.
+    private static final String SETTING_ASIDE = INTERRUPTED + ". Repeat the command that was moving them to ";
+
+    /// The files besides the journal that belong to one member's history. The identity comes last,
+    /// because a directory with an identity must be complete.
+    private static final List<String> MEMBER_FILES =
+            List.of("store", JournalEndFile.NAME, "skipped-commands", "applying", "history-samples", "identity");
 
     private Quarantine() {}
 
@@ -127,16 +139,7 @@ public final class Quarantine {
                     + " (journal). To continue, move journal, store and identity of one set to their"
                     + " places, delete the file " + marker + " and start the member again";
             DataDirectory.replace(disk, marker, note.getBytes(StandardCharsets.UTF_8));
-            try {
-                move(disk, journal, journalQuarantine);
-            } catch (IOException e) {
-                if (damage == null) {
-                    disk.delete(marker);
-                } else {
-                    DataDirectory.replace(disk, marker, damage.getBytes(StandardCharsets.UTF_8));
-                }
-                throw new IOException("the journal cannot be moved to " + journalQuarantine + ": " + e.getMessage(), e);
-            }
+            moveJournal(disk, journal, journalQuarantine, marker, damage);
             disk.rename(newJournal, journal);
             syncJournalParent(disk, root, journal);
             for (String part : List.of("store", "identity", JournalEndFile.NAME)) {
@@ -150,6 +153,99 @@ public final class Quarantine {
             return quarantine;
         } finally {
             DataDirectory.release(lock);
+        }
+    }
+
+    /// Fails if a member is running in the data directory.
+    public static void checkStopped(Disk disk, Path root) throws MemberStartException {
+        DataDirectory.release(DataDirectory.lock(disk, root));
+    }
+
+    /// Returns whether [#setAside] has anything to do.
+    public static boolean hasFilesToSetAside(Disk disk, Path root) {
+        return Stream.concat(MEMBER_FILES.stream(), Stream.of("journal", MARKER))
+                .anyMatch(name -> disk.exists(root.resolve(name)));
+    }
+
+    /// Moves a member's history to a quarantine directory that is never deleted automatically. The
+    /// data directory then counts as empty. After an interruption, no member starts in it until
+    /// this method has been called again.
+    ///
+    /// @return the directory with the old files
+    /// @throws IOException if a file operation fails. If the journal cannot be moved, for example
+    ///     because it is a mount point, the old files stay in use
+    public static Path setAside(Disk disk, Path root) throws MemberStartException, IOException {
+        AutoCloseable lock = DataDirectory.lock(disk, root);
+        try {
+            Path marker = root.resolve(MARKER);
+            String before = disk.exists(marker) ? DataDirectory.read(disk, marker) : null;
+            Path quarantine = before != null && before.startsWith(SETTING_ASIDE)
+                    ? root.resolve(before.substring(SETTING_ASIDE.length()))
+                    : nextQuarantine(disk, root);
+            Path journal = DataDirectory.recordedJournal(disk, root);
+            DataDirectory.replace(
+                    disk, marker, (SETTING_ASIDE + quarantine.getFileName()).getBytes(StandardCharsets.UTF_8));
+            disk.createDirectories(quarantine);
+            moveJournal(disk, journal, journalQuarantine(root, journal, quarantine), marker, before);
+            syncJournalParent(disk, root, journal);
+            for (String name : MEMBER_FILES) {
+                move(disk, root.resolve(name), quarantine.resolve(name));
+            }
+            disk.syncDirectory(quarantine);
+            disk.syncDirectory(root);
+            disk.delete(marker);
+            disk.syncDirectory(root);
+            return quarantine;
+        } finally {
+            DataDirectory.release(lock);
+        }
+    }
+
+    /// Moves the history in `from`, with its journal, into a data directory on the same disk that
+    /// has none.
+    public static void moveIn(Disk disk, Path from, Path root) throws MemberStartException, IOException {
+        AutoCloseable lock = DataDirectory.lock(disk, root);
+        try {
+            move(disk, from.resolve("journal"), root.resolve("journal"));
+            for (String name : MEMBER_FILES) {
+                disk.syncDirectory(root);
+                move(disk, from.resolve(name), root.resolve(name));
+            }
+            disk.syncDirectory(root);
+        } finally {
+            DataDirectory.release(lock);
+        }
+    }
+
+    /// Returns where the journal of a data directory or of a quarantine directory is.
+    public static Path journalOf(Disk disk, Path directory) throws IOException {
+        Path absolute = directory.toAbsolutePath().normalize();
+        if (disk.exists(absolute.resolve("journal"))) {
+            return absolute.resolve("journal");
+        }
+        if (String.valueOf(absolute.getFileName()).startsWith(PREFIX) && absolute.getParent() instanceof Path root) {
+            // A repair leaves the identity in the data directory.
+            Path recorder = disk.exists(absolute.resolve("identity")) ? absolute : root;
+            return journalQuarantine(root, DataDirectory.recordedJournal(disk, recorder), absolute);
+        }
+        return DataDirectory.recordedJournal(disk, absolute);
+    }
+
+    /// Moves a journal. If that fails, the marker gets its earlier text back, so that the member can
+    /// start as before.
+    ///
+    /// @param earlier null if there was no marker
+    private static void moveJournal(Disk disk, Path journal, Path target, Path marker, @Nullable String earlier)
+            throws IOException {
+        try {
+            move(disk, journal, target);
+        } catch (IOException e) {
+            if (earlier == null) {
+                disk.delete(marker);
+            } else {
+                DataDirectory.replace(disk, marker, earlier.getBytes(StandardCharsets.UTF_8));
+            }
+            throw new IOException("the journal cannot be moved to " + target + ": " + e.getMessage(), e);
         }
     }
 

@@ -4,6 +4,8 @@ import io.althing.cli.command.Argument;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommandGroup;
+import io.althing.cli.command.ComparisonOptions;
+import io.althing.cli.command.HistoryComparer;
 import io.althing.cli.command.Subcommand;
 import io.althing.cli.terminal.ByteSize;
 import io.althing.cli.terminal.EscapedText;
@@ -165,6 +167,7 @@ public final class StandbyCommands {
                 Integer.class);
         private final Argument<Boolean> isDivergenceAccepted =
                 flag("--accept-divergence", "promote even if the data differs from the primary's");
+        private final ComparisonOptions comparison = include(new ComparisonOptions());
 
         @Override
         protected void execute(Althing althing) {
@@ -174,6 +177,13 @@ public final class StandbyCommands {
                     .filter(problem -> !problem.isEmpty())
                     .ifPresent(
                             problem -> commonOptions.printNote("this standby reports: " + EscapedText.line(problem)));
+            // A standby that follows has the other side's history, and is given its last writes if they can be had.
+            boolean follows = status.role() == Standbys.Role.STANDBY
+                    && status.progress().filter(each -> each.problem().isEmpty() && !each.isDiverged()).isPresent();
+            String other = status.role() == Standbys.Role.RETIRED || status.source().isEmpty() ? String.join(",", status.primaryUrls()) : status.source();
+            if (!follows && !other.isEmpty()) {
+                comparison.show(commonOptions, HistoryComparer.ENDPOINTS, other);
+            }
             Optional<Instant> completeUntil = status.progress().flatMap(Standbys.Progress::completeUntil);
             confirmation.ask(
                     "make this cluster the primary, and risk losing " + lostWrites(completeUntil, status.revision()));
@@ -188,12 +198,17 @@ public final class StandbyCommands {
     }
 
     private static final class Rejoin extends RoleChange {
+        private final ComparisonOptions comparison = include(new ComparisonOptions());
+
         @Override
         protected void execute(Althing althing) {
             Standbys.Status status = althing.standbys().status().await();
             if (status.source().isEmpty()) {
                 throw CommandFailure.failed(
                         "this member does not know what to follow: restart all members with --standby-of first");
+            }
+            if (status.role() != Standbys.Role.PRIMARY && status.progress().map(Standbys.Progress::hasData).orElse(true)) {
+                comparison.show(commonOptions, HistoryComparer.ENDPOINTS, status.source());
             }
             confirmation.ask(
                     "replace all data of cluster " + status.cluster() + ", which is at revision " + status.revision()

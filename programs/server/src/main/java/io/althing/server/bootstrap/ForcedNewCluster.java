@@ -161,7 +161,10 @@ public final class ForcedNewCluster {
         try {
             disk.deleteTree(staging);
             recovery.recover(staging.resolve("store"), (store, highestIndex) -> {
+                var others = new OtherCopies(config, old);
+                others.requireNoRunningMember(store);
                 requireSpace(root, store.size());
+                others.reportNewerBackup(store);
                 try (StoreSnapshot storeSnapshot = store.snapshot()) {
                     SnapshotWriter.write(storeSnapshot, file, () -> false);
                 }

@@ -121,15 +121,20 @@ final class InitialPeers implements AutoCloseable {
 
     /// Returns whether a member responds at one of its peer URLs.
     boolean responds(List<String> urls, Duration timeout) {
+        return ask(urls, timeout) != null;
+    }
+
+    /// Returns the first response at one of a member's peer URLs, or null if there is none.
+    @Nullable
+    ClusterInfo ask(List<String> urls, Duration timeout) {
         for (String url : urls) {
             try {
-                call.ask(Peer.Endpoint.of(url), timeout);
-                return true;
+                return call.ask(Peer.Endpoint.of(url), timeout);
             } catch (IOException _) {
                 // Try the next URL.
             }
         }
-        return false;
+        return null;
     }
 
     private ClusterInfo firstResponse(PeerRequest peerRequest) throws IOException {

@@ -33,8 +33,8 @@ public final class FileCommands {
         }
     }
 
-    /// Returns the commands `init`, `reset-root-password`, `snapshot` and `backup`, and those of
-    /// the group `team` that work on a team's data.
+    /// Returns the commands `init`, `reset-root-password`, `snapshot`, `history` and `backup`,
+    /// and those of the group `team` that work on a team's data.
     ///
     /// @param serveFlagParser supplies the parser. It is called only when a command is used,
     ///     because `ctl.jar` must be able to list these commands without the server's libraries.
@@ -63,6 +63,10 @@ public final class FileCommands {
                                 new SnapshotStatusCommand(terminal),
                                 SnapshotDecryptCommand.of(terminal)),
                         "Snapshots in etcd's format: save, restore, status, decrypt."),
+                Subcommand.of(
+                        "history",
+                        () -> HistoryCommands.of(serveFlagParser.get()),
+                        "Two histories of the data that differ: compare, set-aside."),
                 Subcommand.of(
                         "backup",
                         () -> BackupCommands.of(serveFlagParser.get(), terminal),

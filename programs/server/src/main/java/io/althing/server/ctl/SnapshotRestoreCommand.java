@@ -1,12 +1,15 @@
 package io.althing.server.ctl;
 
 import io.althing.cli.command.CommandFailure;
+import io.althing.cli.command.CommonOptions;
+import io.althing.cli.command.ComparisonOptions;
 import io.althing.cli.terminal.ByteSize;
 import io.althing.cli.terminal.ProgressLine;
 import io.althing.cli.terminal.Terminal;
 import io.althing.journal.disk.LocalDisk;
 import io.althing.node.MemberOptions;
 import io.althing.node.MemberStartException;
+import io.althing.node.recovery.Quarantine;
 import io.althing.node.recovery.SnapshotRestore;
 import io.althing.platform.feature.Features;
 import io.althing.platform.secret.StoredDataKey;
@@ -16,6 +19,7 @@ import io.althing.protocol.etcd.snapshot.SnapshotFile;
 import io.althing.protocol.etcd.snapshot.SnapshotReader;
 import io.althing.server.config.SettingsFile;
 import io.althing.server.config.UsageException;
+import io.althing.server.history.DirectoryHistory;
 import io.althing.store.Store;
 import io.althing.store.cluster.AppliedPosition;
 import io.althing.store.engine.DurableFiles;
@@ -51,7 +55,9 @@ public final class SnapshotRestoreCommand {
             FlagCommand.Flag.of("initial-advertise-peer-urls", "URL,...", "peer URLs of the member"),
             FlagCommand.Flag.of("bump-revision", "N", "add N to the revision; a billion by default"),
             FlagCommand.Flag.toggle("skip-hash-check", "accept a copied database file, which has no hash"),
-            FlagCommand.Flag.toggle("mark-compacted", "mark earlier revisions as compacted; on with --bump-revision"));
+            FlagCommand.Flag.toggle("mark-compacted", "mark earlier revisions as compacted; on with --bump-revision"),
+            FlagCommand.Flag.toggle("replace", "show what the data in --data-dir has besides, and set that data aside"),
+            FlagCommand.Flag.toggle("yes", "with --replace: do not ask for confirmation"));
 
     /// The largest value of `--bump-revision`. It equals more than a hundred years at a million
     /// writes per second.
@@ -129,7 +135,7 @@ public final class SnapshotRestoreCommand {
         Path staging = target.resolveSibling(target.getFileName() + ".restoring");
         Path replaying = target.resolveSibling(target.getFileName() + ".replaying");
         MemberOptions options = serveFlagParser.member(serveFlags(flagValues, staging));
-        boolean isStore = file != null && Files.isDirectory(file.resolve("engine"));
+        boolean isStore = file != null && DirectoryHistory.hasStore(file);
         boolean isEncrypted = file != null && !isStore && EncryptedSnapshot.isEncrypted(file);
         if (file != null && !isStore && !isEncrypted) {
             checkUnencrypted(file, flagValues);
@@ -149,7 +155,11 @@ public final class SnapshotRestoreCommand {
                 applied = restore(options, SnapshotReader.content(source.file(), restoreOptions, share(progressLine)));
             }
             String masterKeys = masterKeys(staging, flagValues);
-            DurableFiles.move(staging, target);
+            if (isOccupied(target)) {
+                replace(target, staging, flagValues);
+            } else {
+                DurableFiles.move(staging, target);
+            }
             return new Restored(source, summary(options, target, applied, source) + masterKeys);
         } finally {
             DurableFiles.delete(staging);
@@ -168,18 +178,31 @@ public final class SnapshotRestoreCommand {
         }
     }
 
-    /// Writes a snapshot of a store that a standby has replaced into the directory `work`.
-    private Path snapshotOf(Path replaced, Path work) throws IOException {
-        if (Files.exists(replaced.toRealPath().resolveSibling("identity"))) {
-            throw CommandFailure.misused(replaced + " is the store of a member, and may lack the writes in that"
-                    + " member's journal: restore a file from `althing ctl snapshot save`, or start the member with"
-                    + " --force-new-cluster");
+    /// Gives up the data in `target` for the restored data, which is complete by now.
+    private void replace(Path target, Path staging, FlagValues flagValues) throws IOException, MemberStartException {
+        checkReplaceable(target, flagValues);
+        var disk = new LocalDisk();
+        if (Quarantine.hasFilesToSetAside(disk, target)) {
+            var commonOptions = new CommonOptions(terminal);
+            ComparisonOptions.show(
+                    commonOptions,
+                    target.toString(),
+                    staging.toString(),
+                    Map.of("work-dir", String.valueOf(target.getParent())));
+            commonOptions.confirm(
+                    "give up the data in " + target + ", and keep it in a quarantine directory there",
+                    flagValues.is("yes"));
+            commonOptions.printNote("the old files stay in " + Quarantine.setAside(disk, target) + " until you delete them");
         }
+        Quarantine.moveIn(disk, staging, target);
+    }
+
+    /// Writes a snapshot of the data in a directory into the directory `work`.
+    private Path snapshotOf(Path directory, Path work) throws IOException {
         DurableFiles.delete(work);
         createDirectory(work);
-        try (Store store = Store.open(new RocksDbDirectory(replaced).open(), Features.stateMachines())) {
-            return PointInTimeSnapshot.write(store, work);
-        }
+        return DirectoryHistory.read(
+                directory, work.resolve("store"), serveFlagParser::member, store -> PointInTimeSnapshot.write(store, work));
     }
 
     /// Decrypts a snapshot into the directory `work`, and returns the decrypted file.
@@ -275,9 +298,9 @@ public final class SnapshotRestoreCommand {
         }
     }
 
-    /// Returns the absolute path of the data directory to create. Fails if it exists and is not an
-    /// empty directory.
-    private Path target(FlagValues flagValues) throws IOException {
+    /// Returns the absolute path of the data directory to create. Fails if it has content that may
+    /// not be replaced.
+    private Path target(FlagValues flagValues) throws IOException, MemberStartException {
         String directory = flagValues.value("data-dir", "");
         Path target = directory.isEmpty()
                 ? serveFlagParser
@@ -290,16 +313,28 @@ public final class SnapshotRestoreCommand {
         if (target.getFileName() == null) {
             throw CommandFailure.misused("--data-dir cannot be " + target);
         }
-        if (Files.exists(target)) {
-            try (Stream<Path> content = Files.isDirectory(target) ? Files.list(target) : Stream.of(target)) {
-                if (content.findAny().isPresent()) {
-                    throw CommandFailure.failed("data directory " + target
-                            + " exists and is not empty: give another"
-                            + " --data-dir, or move it away");
-                }
-            }
+        if (isOccupied(target)) {
+            checkReplaceable(target, flagValues);
         }
         return target;
+    }
+
+    private static boolean isOccupied(Path target) throws IOException {
+        if (!Files.isDirectory(target)) {
+            return Files.exists(target);
+        }
+        try (Stream<Path> content = Files.list(target)) {
+            return content.findAny().isPresent();
+        }
+    }
+
+    private static void checkReplaceable(Path target, FlagValues flagValues) throws IOException, MemberStartException {
+        boolean isOfMember = Files.exists(target.resolve("lock")) || Files.exists(target.resolve("identity"));
+        if (!isOfMember || !flagValues.is("replace")) {
+            throw CommandFailure.failed("data directory " + target + " exists and is not empty: give another"
+                    + " --data-dir, or move it away" + (isOfMember ? ", or add --replace" : ""));
+        }
+        Quarantine.checkStopped(new LocalDisk(), target);
     }
 
     private static List<String> serveFlags(FlagValues flagValues, @Nullable Path directory) {

@@ -16,6 +16,7 @@ import io.althing.node.encryption.FileCipher;
 import io.althing.platform.feature.Features;
 import io.althing.platform.nativeapi.TeamDeclarations;
 import io.althing.platform.team.TeamPart;
+import io.althing.server.history.RowDifferences;
 import io.althing.store.Store;
 import io.althing.store.auth.Team;
 import io.althing.store.data.Bytes;
@@ -34,6 +35,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -78,14 +80,17 @@ final class TeamData {
         this.flags = flags;
     }
 
-    void run(TeamDataCommand.Kind kind) {
+    /// @param confirmation asks the user after all checks, and before the first change
+    void run(TeamDataCommand.Kind kind, Consumer<String> confirmation) {
         Path parent = Path.of(flags.value("work-dir", System.getProperty("java.io.tmpdir")));
         try (TemporaryFolder folder = TemporaryFolder.create(parent, "althing-team")) {
             Path plain = folder.path().resolve("export");
             String summary = switch (kind) {
                 case EXPORT -> export(plain);
-                case RESTORE -> restore(plain);
+                case RESTORE -> restore(plain, confirmation);
                 case DELETE -> {
+                    checkAccess();
+                    confirmation.accept("delete all data of the team " + team);
                     isErasure = true;
                     freeze();
                     rewrite(_ -> {});
@@ -225,13 +230,18 @@ final class TeamData {
         }
     }
 
+    /// Fails for an unknown team or a missing permission, before the user waits or is asked.
+    private void checkAccess() {
+        revision();
+        althing.teams().get(team).await();
+    }
+
     private long revision() {
         return althing.teams().readData(team, 0, ByteString.EMPTY).await().revision();
     }
 
-    private String restore(Path plain) throws IOException {
-        // Fail for a missing permission before the long read of the backup.
-        revision();
+    private String restore(Path plain, Consumer<String> confirmation) throws IOException {
+        checkAccess();
         if (flags.flags().containsKey("from")) {
             exportBackup(plain, true);
         } else {
@@ -247,6 +257,8 @@ final class TeamData {
             throw CommandFailure.failed("the data is from revision " + header.revision()
                     + ", which this cluster has not reached: restore it to the cluster that it is from");
         }
+        showDifferences(plain);
+        confirmation.accept("replace all data of the team " + team);
         // Freeze first, so that no write falls between the saved data and the restore.
         boolean wasFrozen = freeze();
         try {
@@ -259,6 +271,13 @@ final class TeamData {
         }
         rewrite(sink -> TeamExportFile.read(plain, sink));
         return "Restored the team " + team + " to revision " + header.revision() + ": " + rows + " change(s)";
+    }
+
+    private void showDifferences(Path plain) throws IOException {
+        var differences = new RowDifferences();
+        readCluster((part, row) -> differences.current(part, row.key(), hash(row.value())));
+        TeamExportFile.read(plain, (part, row) -> differences.restored(part, row.key(), hash(row.value())));
+        differences.describe().forEach(output::printNote);
     }
 
     /// Makes the data recoverable that a restore is about to replace.

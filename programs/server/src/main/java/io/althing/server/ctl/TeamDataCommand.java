@@ -41,7 +41,7 @@ final class TeamDataCommand extends ClusterCommand {
             case RESTORE -> {
                 arguments.name(
                         "restore", "Restore a team's data to a moment or from an export. Other teams do not change.");
-                option(arguments, "file", "FILE", "a file from `team export`");
+                option(arguments, flags, "file", "FILE", "a file from `team export`");
                 declareBackup(arguments);
                 confirmOption.declare(arguments);
             }
@@ -53,18 +53,26 @@ final class TeamDataCommand extends ClusterCommand {
     }
 
     private void declareBackup(Arguments arguments) {
-        option(arguments, "from", "DIR|s3://BUCKET/PREFIX", "location of the backups");
-        option(arguments, "at", "TIME|latest", "with --from: the state at this time");
-        option(arguments, "revision", "N", "with --from: the state at this revision");
-        option(arguments, "cluster", "ID", "the cluster, if the location has backups of several");
-        option(arguments, "s3-endpoint", "URL", "URL of S3-compatible storage; AWS by default");
-        option(arguments, "s3-region", "NAME", "region of the bucket");
+        option(arguments, flags, "from", "DIR|s3://BUCKET/PREFIX", "location of the backups");
+        declareSource(arguments, flags, "with --from");
+    }
+
+    /// Declares the options with which a backup or an encrypted file is read.
+    ///
+    /// @param flags receives the values, by name
+    /// @param when tells the user when a moment can be selected
+    static void declareSource(Arguments arguments, Map<String, String> flags, String when) {
+        option(arguments, flags, "at", "TIME|latest", when + ": the state at this time");
+        option(arguments, flags, "revision", "N", when + ": the state at this revision");
+        option(arguments, flags, "cluster", "ID", "the cluster, if the location has backups of several");
+        option(arguments, flags, "s3-endpoint", "URL", "URL of S3-compatible storage; AWS by default");
+        option(arguments, flags, "s3-region", "NAME", "region of the bucket");
         option(
-                arguments,
+                arguments, flags,
                 "secret-keys",
                 "file:PATH",
                 "the master keys, as for `serve`; ALTHING_SECRET_KEYS by default");
-        option(arguments, "work-dir", "DIR", "where to create the temporary folder");
+        option(arguments, flags, "work-dir", "DIR", "where to create the temporary folder");
         arguments.flag(
                 "--allow-unencrypted",
                 "with --secret-keys: also accept unencrypted files",
@@ -75,7 +83,7 @@ final class TeamDataCommand extends ClusterCommand {
                 value -> flags.put("allow-plaintext", value.toString()));
     }
 
-    private void option(Arguments arguments, String name, String label, String description) {
+    private static void option(Arguments arguments, Map<String, String> flags, String name, String label, String description) {
         arguments.option("--" + name, label, description, value -> flags.put(name, value));
     }
 
@@ -91,11 +99,7 @@ final class TeamDataCommand extends ClusterCommand {
             throw CommandFailure.misused(
                     "give either --from with the location of the backups, or --file with an export");
         }
-        if (kind != Kind.EXPORT) {
-            commonOptions.confirm(
-                    (kind == Kind.DELETE ? "delete" : "replace") + " all data of the team " + team,
-                    confirmOption.isConfirmed());
-        }
-        new TeamData(althing, commonOptions, team, new FlagValues(List.of(), flags)).run(kind);
+        new TeamData(althing, commonOptions, team, new FlagValues(List.of(), flags))
+                .run(kind, what -> commonOptions.confirm(what, confirmOption.isConfirmed()));
     }
 }

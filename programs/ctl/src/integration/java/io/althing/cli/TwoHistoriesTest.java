@@ -1,0 +1,175 @@
+package io.althing.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.althing.cli.CliRunner.Ran;
+import io.althing.cli.local.MasterKeyFile;
+import io.althing.client.Althing;
+import io.althing.server.bootstrap.ForcedNewCluster;
+import io.althing.server.config.ServerConfig;
+import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.Polling;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A command that gives up one of two histories first shows both, and keeps the one that loses.
+@Timeout(240)
+@Tag("extended")
+class TwoHistoriesTest {
+    @TempDir
+    Path folder;
+
+    private static Ran ok(CliRunner ctl, Object... words) {
+        Ran ran = ctl.run(Stream.of(words).map(Object::toString).toArray(String[]::new));
+        assertThat(ran.code()).as(ran.err()).isZero();
+        return ran;
+    }
+
+    private static void copy(Path from, Path to) throws IOException {
+        try (Stream<Path> all = Files.walk(from)) {
+            for (Path each : all.filter(file -> !file.endsWith("reserve")).toList()) {
+                Files.copy(each, to.resolve(from.relativize(each)), StandardCopyOption.COPY_ATTRIBUTES);
+            }
+        }
+    }
+
+    /// Lets a cluster with one member go back in time, and returns the directory that it has lost.
+    private Path fork(TestCluster cluster, CliRunner ctl) throws IOException {
+        ok(ctl, "put", "shared", "1");
+        ok(ctl, "put", "obsolete", "1");
+        cluster.stop(0);
+        copy(cluster.directory(0), folder.resolve("earlier"));
+        cluster.startAll();
+        ok(ctl, "put", "only/lost", "a secret");
+        ok(ctl, "del", "obsolete");
+        try (Althing althing = cluster.connect()) {
+            althing.numbers().number("invoices").increment().await();
+        }
+        cluster.stop(0);
+        Path lost = Files.move(cluster.directory(0), folder.resolve("lost"));
+        copy(folder.resolve("earlier"), cluster.directory(0));
+        cluster.startAll();
+        ok(ctl, "put", "only/running", "1");
+        return lost;
+    }
+
+    @Test
+    void theLosingSideIsShownKeptAndRestorable() throws IOException {
+        Path keys = Files.writeString(folder.resolve("keys"), MasterKeyFile.withNewKey());
+        try (TestCluster cluster =
+                TestCluster.inJvm(1, "--secret-keys=file:" + keys).startAll()) {
+            CliRunner ctl = CliRunner.of(cluster).with("ALTHING_SECRET_KEYS", "file:" + keys);
+            Path lost = fork(cluster, ctl);
+
+            String shown = ok(ctl, "history", "compare", lost).out();
+            assertThat(shown)
+                    .containsSubsequence(lost.toString(), "invoices", "key only/lost: written", "key obsolete: deleted")
+                    .containsSubsequence("key obsolete", "The cluster at", "key only/running: written")
+                    .doesNotContain("key shared", "a secret");
+
+            assertThat(ctl.run("history", "set-aside", cluster.directory(0).toString(), "--yes")
+                            .err())
+                    .contains("is another member running there?");
+            assertThat(ctl.run("history", "set-aside", lost.toString()).err()).contains(shown, "use --yes");
+            assertThat(lost.resolve("identity")).exists();
+
+            Path kept = lost.resolve("quarantine-1");
+            assertThat(ok(ctl, "history", "set-aside", lost, "--yes").out()).contains(kept.toString());
+            assertThat(ok(ctl, "history", "set-aside", lost, "--yes").out()).contains("has no data to set aside");
+            assertThat(lost.resolve("quarantine-2")).doesNotExist();
+
+            cluster.stop(0);
+            String peerUrl = "http://127.0.0.1:" + cluster.peerPort(0);
+            String restore = "snapshot restore " + kept + " --replace --yes --name=m0 --data-dir=" + cluster.directory(0)
+                    + " --initial-cluster=m0=" + peerUrl + " --initial-advertise-peer-urls=" + peerUrl;
+            cluster.withFlags("--initial-cluster-state=existing");
+            assertThat(ok(ctl, (Object[]) restore.split(" ")).err())
+                    .contains("key only/running: written", "the old files stay in");
+            cluster.startAll();
+            assertThat(ok(ctl, "get", "only/lost").out()).contains("a secret");
+            assertThat(ok(ctl, "history", "compare", cluster.directory(0).resolve("quarantine-1"))
+                            .out())
+                    .contains("key only/running: written");
+        }
+    }
+
+    @Test
+    void anOldPrimaryShowsItsLostWritesBeforeItRejoins() {
+        try (TestCluster first = TestCluster.inJvm(1).startAll();
+                TestCluster second =
+                        TestCluster.inJvm(1, "--standby-of=" + first.url(0)).startAll()) {
+            CliRunner old = CliRunner.of(first);
+            CliRunner next = CliRunner.of(second);
+            second.stop(0);
+            ok(old, "put", "unseen", "1");
+            first.stop(0);
+            second.startAll();
+            Polling.await(
+                    "the standby misses its source",
+                    () -> next.run("standby", "status").out().contains("problem:"));
+            assertThat(ok(next, "standby", "promote", "--yes", "--lock-wait=0").err())
+                    .contains("could not be compared");
+            ok(next, "put", "later", "1");
+            first.withFlags("--standby-of=" + second.url(0)).startAll();
+            Polling.await(
+                    "the old primary retires",
+                    () -> old.run("standby", "status").out().contains("role: retired"));
+
+            assertThat(old.run("standby", "promote").err()).contains("key later: written", "use --yes");
+            assertThat(ok(old, "standby", "rejoin", "--yes").err())
+                    .containsSubsequence(first.url(0), "key unseen: written", second.url(0), "key later: written");
+            Polling.await(
+                    "the copy has arrived",
+                    () -> old.run("get", "later", "--stale").out().contains("1"));
+            Path replaced = Stream.of(first.directory(0).resolve("store").toFile().listFiles())
+                    .filter(each -> each.getName().startsWith("replaced-"))
+                    .findAny()
+                    .orElseThrow()
+                    .toPath();
+            assertThat(ok(old, "history", "compare", replaced).out()).contains("key unseen: written");
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    void aClusterIsForcedOnlyAfterTheOtherMembersHaveStoppedAndTheyKeepTheirWrites() throws Exception {
+        try (TestCluster cluster = TestCluster.inJvm(3, "--wal-dir=" + folder.resolve("journal-{i}"))
+                .startAll()) {
+            CliRunner ctl = CliRunner.of(cluster);
+            cluster.awaitEqualStates();
+            cluster.stop(0);
+            ok(ctl, "put", "newer", "1");
+            ServerConfig chosen = ServerConfig.of(cluster.flags(0));
+
+            assertThatThrownBy(() -> ForcedNewCluster.create(chosen))
+                    .hasMessageContainingAll("these members are running", "m1 at", "m2 at", "ctl history compare");
+            assertThat(cluster.directory(0).resolve("quarantine-1")).doesNotExist();
+
+            cluster.stop(1);
+            cluster.stop(2);
+            ForcedNewCluster.create(chosen);
+            cluster.restart(0);
+            cluster.awaitServing(0);
+            assertThatThrownBy(() -> ForcedNewCluster.create(ServerConfig.of(cluster.flags(1))))
+                    .hasMessageContaining("in another cluster by now");
+
+            ctl.with("ALTHING_ENDPOINTS", cluster.url(0));
+            Path other = cluster.directory(1);
+            assertThat(ok(ctl, "history", "set-aside", other, "--yes").err()).contains("key newer: written");
+            assertThat(ok(ctl, "history", "compare", other.resolve("quarantine-1"))
+                            .out())
+                    .contains("key newer: written");
+            ok(ctl, "member", "add", "m1", "--peer-urls=http://127.0.0.1:" + cluster.peerPort(1));
+            cluster.withFlags("--initial-cluster-state=existing").restart(1);
+            cluster.awaitServing(1);
+        }
+    }
+}
