@@ -215,8 +215,8 @@ final class CommandApplier {
                 sites.apply(change) ? new CommandResult.Done(pendingState.revision()) : failed(Failure.NOT_PRIMARY);
             case Command.CheckState _ -> new CommandResult.Done(pendingState.revision());
             case Command.RaiseFeatureLevel(var level) -> {
-                pendingState.membership(pendingState.membership().raisedTo(level));
-                yield new CommandResult.Done(pendingState.revision());
+                raiseFeatureLevel(level);
+                yield new CommandResult.Done(pendingState.readRevision());
             }
             case Command.RaiseAlarm(var memberAlarm) -> {
                 pendingState.log().raise(memberAlarm);
@@ -232,6 +232,15 @@ final class CommandApplier {
             case Command.Authenticated _, Command.Audited _ ->
                 throw new StoreInvariant.Violation("an unwrapped command has no user and no audit record");
         };
+    }
+
+    private void raiseFeatureLevel(int level) {
+        int oldLevel = pendingState.membership().featureLevel();
+        pendingState.membership(pendingState.membership().raisedTo(level));
+        // The data of a standby changes only with its primary's entries, and so with the primary's level.
+        if (level > oldLevel && level >= FeatureLevel.THIRD && pendingState.log().site().role() == SiteRole.PRIMARY) {
+            modules.featureLevelRaised(oldLevel);
+        }
     }
 
     private CommandResult changeAuth(AuthChange change) {

@@ -264,6 +264,10 @@ final class ModuleApplier implements ModuleWorkspace.CommandScope, ModulePermiss
         });
     }
 
+    void featureLevelRaised(int oldLevel) {
+        workspaces.forEach(workspace -> workspace.module.featureLevelRaised(oldLevel, workspace));
+    }
+
     Authorizer authorizer() {
         return new Authorizer(
                 pendingState.auth(),

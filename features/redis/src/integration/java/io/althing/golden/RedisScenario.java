@@ -31,6 +31,12 @@ record RedisScenario(Recording log) {
             set redisson_unlock_latch:lock 1 px 86400000
             select 1, set other 1, flushdb""";
 
+    /// Stores an expiry that the rise of the feature level converts.
+    void atFirstLevel() {
+        var set = Stream.of("set", "dated", "1", "exat", "9000000000").map(Bytes::utf8);
+        log.write(RedisModule.MACHINE, RedisOperation.Execute.of(3, new RedisWords(set.toList()), RedisRights.ALL));
+    }
+
     void run() {
         var rights = new RedisRights(
                 List.of(new RedisRights.Granted(Bytes.utf8("redis/a"), Bytes.utf8("redis/z"), true, true)));

@@ -1,5 +1,6 @@
 package io.althing.golden;
 
+import io.althing.feature.redis.state.data.RedisTables;
 import io.althing.platform.feature.Features;
 import io.althing.platform.state.Subspace;
 import io.althing.platform.state.Table;
@@ -84,6 +85,8 @@ final class GoldenCoverage {
             types.addAll(machine.schema().types());
             machine.tables().stream()
                     .filter(table -> !tables.contains(table))
+                    // Its row exists only right after the rise of the level. The history has an example.
+                    .filter(table -> table != RedisTables.CONVERSION)
                     .forEach(table -> missing.add("a row in the table " + table + " of " + machine.name()));
         }
         types.stream()

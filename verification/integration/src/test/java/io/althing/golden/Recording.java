@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.platform.state.TypedStateMachine;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.testkit.TestCluster;
@@ -32,7 +33,10 @@ final class Recording {
 
     /// Runs all scenarios on a new member, and stops it.
     static void run(Path dataDirectory) {
-        try (var cluster = TestCluster.start(1, "--data-dir=" + dataDirectory, "--kubernetes-controllers=none")) {
+        try (var cluster = TestCluster.start(1, "--data-dir=" + dataDirectory, "--kubernetes-controllers=none", "--feature-level-max=1")) {
+            new RedisScenario(new Recording(cluster.member(0))).atFirstLevel();
+            cluster.stop(0);
+            cluster.withFlags("--feature-level-max=" + FeatureLevel.NEWEST).startAll();
             var recording = new Recording(cluster.member(0));
             var core = new CoreScenario(recording);
             core.keysAndLeases();

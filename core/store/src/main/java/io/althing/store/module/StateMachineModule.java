@@ -100,6 +100,13 @@ public interface StateMachineModule {
     /// @param isExpiry true if the lease expired, false if it was revoked
     default void leaseEnded(long lease, boolean isExpiry, Workspace keys) {}
 
+    /// Called at a primary within the command that raises the feature level, if the new level is at
+    /// least 3. Use it to note stored data that must be converted, and do little work. The call
+    /// does not come for the rise to level 2, because version 1.1 does not make it.
+    ///
+    /// @param keys has the new level
+    default void featureLevelRaised(int oldLevel, Workspace keys) {}
+
     /// Returns false if the end of a lease cannot concern this module in its current state. The
     /// store then saves the call of [#leaseEnded].
     default boolean mayDependOnLeases(KeyspaceView keys) {

@@ -8,6 +8,7 @@ import static io.althing.feature.redis.state.data.RedisTables.SCORES;
 import io.althing.feature.redis.state.command.RedisCommand;
 import io.althing.feature.redis.state.command.RedisExecution;
 import io.althing.feature.redis.state.data.Expiries;
+import io.althing.feature.redis.state.data.FirstLevelExpiries;
 import io.althing.feature.redis.state.data.RedisDatabase;
 import io.althing.feature.redis.state.data.RedisKey;
 import io.althing.feature.redis.state.data.RedisTables;
@@ -15,6 +16,7 @@ import io.althing.feature.redis.state.data.RedisValue;
 import io.althing.feature.redis.state.reply.RedisReply;
 import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.auth.RangePermission;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Limit;
 import io.althing.store.module.ClusterTime;
@@ -52,6 +54,13 @@ public final class RedisModule extends TypedStateMachine<RedisOperation> {
                 yield new RedisResult(true, List.of(), keys.revision(), List.of());
             }
         };
+    }
+
+    @Override
+    public void featureLevelRaised(int oldLevel, Workspace keys) {
+        if (oldLevel == FeatureLevel.FIRST) {
+            FirstLevelExpiries.beginConversion(keys);
+        }
     }
 
     /// Tries to execute read-only commands on a member's state, without the log.

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 ///
 /// - 0 means that the key does not expire.
 /// - A positive number is the last millisecond of a time to live, in steady time. At feature level
-///   1, dates are stored like this too.
+///   1, dates are stored like this too; see [FirstLevelExpiries].
 /// - A negative number is a date that the client has given, as with `EXPIREAT`, plus [#DATES].
 public final class Expiries {
     static final long DATES = Long.MIN_VALUE;
@@ -52,6 +52,9 @@ public final class Expiries {
 
     /// Returns the steady time at which [#runDue] has work, or [Long#MAX_VALUE] for never.
     public static long nextMillis(KeyspaceView keys) {
+        if (FirstLevelExpiries.isPending(keys)) {
+            return 0;
+        }
         long first = Timer.nextMillis(EXPIRIES, keys);
         return first >= 0
                 ? first
@@ -62,6 +65,7 @@ public final class Expiries {
 
     /// Runs the timers that are due, up to `limit` for dates and `limit` for times to live.
     public static void runDue(Workspace keys, int limit, Consumer<RedisTables.Expiry> task) {
+        FirstLevelExpiries.convertSome(keys, limit);
         if (keys.time().isSteady()) {
             Timer.run(EXPIRIES.all().through(DATES + keys.dateMillis()), keys, limit, task);
         }

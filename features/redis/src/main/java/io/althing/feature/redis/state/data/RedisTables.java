@@ -5,6 +5,7 @@ import io.althing.platform.state.Retention;
 import io.althing.platform.state.Slice;
 import io.althing.platform.state.Table;
 import io.althing.platform.state.Timer;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import java.util.List;
 
@@ -57,6 +58,12 @@ public final class RedisTables {
 
     public record ScriptAge(long revision, String sha) {}
 
+    /// How far [FirstLevelExpiries] has come.
+    ///
+    /// @param lastRevision the timers that were written up to this revision are from feature level 1
+    /// @param next the first timer that is not examined yet
+    public record Conversion(long lastRevision, Expiry next) {}
+
     public static final Table<Expiry, Empty> EXPIRIES = Table.ofKeys(2, "expiries", Expiry.class);
 
     static final Table<RedisKey, Empty> UNLOCK_MARKERS = Table.ofKeys(20, "unlock markers", RedisKey.class);
@@ -106,8 +113,12 @@ public final class RedisTables {
             .retention(Retention.automatic("A new script replaces the oldest of 1,000 scripts.")
                     .harmlessBecause("A client gets `NOSCRIPT`, and loads its script again."));
 
+    public static final Table<Integer, Conversion> CONVERSION = Table.of(12, "conversion", Integer.class, Conversion.class)
+            .since(FeatureLevel.THIRD)
+            .retention(Retention.automatic("Its one row is removed when the expiries of feature level 1 are converted."));
+
     public static final List<Table<?, ?>> ALL =
-            List.of(KEYS, FIELDS, ITEMS, SCORES, REMOVALS, MESSAGES, SCRIPTS, MEMBERS);
+            List.of(KEYS, FIELDS, ITEMS, SCORES, REMOVALS, MESSAGES, SCRIPTS, MEMBERS, CONVERSION);
 
     private RedisTables() {}
 
