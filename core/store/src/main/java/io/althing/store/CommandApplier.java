@@ -238,7 +238,9 @@ final class CommandApplier {
         int oldLevel = pendingState.membership().featureLevel();
         pendingState.membership(pendingState.membership().raisedTo(level));
         // The data of a standby changes only with its primary's entries, and so with the primary's level.
-        if (level > oldLevel && level >= FeatureLevel.THIRD && pendingState.log().site().role() == SiteRole.PRIMARY) {
+        if (level > oldLevel
+                && level >= FeatureLevel.THIRD
+                && pendingState.log().site().role() == SiteRole.PRIMARY) {
             modules.featureLevelRaised(oldLevel);
         }
     }

@@ -63,7 +63,8 @@ class TeamRestoreTest {
             CliRunner ctl = CliRunner.of(cluster).typing("yes");
 
             assertThat(ctl.run("team", "delete-data", "nobody").code()).isOne();
-            assertThat(ctl.run("team", "restore", "nobody", "--file", "missing").code()).isOne();
+            assertThat(ctl.run("team", "restore", "nobody", "--file", "missing").code())
+                    .isOne();
             assertThat(ctl.questions()).isEmpty();
         }
     }

@@ -88,8 +88,9 @@ class TwoHistoriesTest {
 
             cluster.stop(0);
             String peerUrl = "http://127.0.0.1:" + cluster.peerPort(0);
-            String restore = "snapshot restore " + kept + " --replace --yes --name=m0 --data-dir=" + cluster.directory(0)
-                    + " --initial-cluster=m0=" + peerUrl + " --initial-advertise-peer-urls=" + peerUrl;
+            String restore =
+                    "snapshot restore " + kept + " --replace --yes --name=m0 --data-dir=" + cluster.directory(0)
+                            + " --initial-cluster=m0=" + peerUrl + " --initial-advertise-peer-urls=" + peerUrl;
             cluster.withFlags("--initial-cluster-state=existing");
             assertThat(ok(ctl, (Object[]) restore.split(" ")).err())
                     .contains("key only/running: written", "the old files stay in");
@@ -129,7 +130,8 @@ class TwoHistoriesTest {
             Polling.await(
                     "the copy has arrived",
                     () -> old.run("get", "later", "--stale").out().contains("1"));
-            Path replaced = Stream.of(first.directory(0).resolve("store").toFile().listFiles())
+            Path replaced = Stream.of(
+                            first.directory(0).resolve("store").toFile().listFiles())
                     .filter(each -> each.getName().startsWith("replaced-"))
                     .findAny()
                     .orElseThrow()

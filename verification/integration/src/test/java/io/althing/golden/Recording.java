@@ -33,7 +33,8 @@ final class Recording {
 
     /// Runs all scenarios on a new member, and stops it.
     static void run(Path dataDirectory) {
-        try (var cluster = TestCluster.start(1, "--data-dir=" + dataDirectory, "--kubernetes-controllers=none", "--feature-level-max=1")) {
+        try (var cluster = TestCluster.start(
+                1, "--data-dir=" + dataDirectory, "--kubernetes-controllers=none", "--feature-level-max=1")) {
             new RedisScenario(new Recording(cluster.member(0))).atFirstLevel();
             cluster.stop(0);
             cluster.withFlags("--feature-level-max=" + FeatureLevel.NEWEST).startAll();

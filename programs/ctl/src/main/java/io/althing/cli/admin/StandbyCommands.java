@@ -179,8 +179,13 @@ public final class StandbyCommands {
                             problem -> commonOptions.printNote("this standby reports: " + EscapedText.line(problem)));
             // A standby that follows has the other side's history, and is given its last writes if they can be had.
             boolean follows = status.role() == Standbys.Role.STANDBY
-                    && status.progress().filter(each -> each.problem().isEmpty() && !each.isDiverged()).isPresent();
-            String other = status.role() == Standbys.Role.RETIRED || status.source().isEmpty() ? String.join(",", status.primaryUrls()) : status.source();
+                    && status.progress()
+                            .filter(each -> each.problem().isEmpty() && !each.isDiverged())
+                            .isPresent();
+            String other =
+                    status.role() == Standbys.Role.RETIRED || status.source().isEmpty()
+                            ? String.join(",", status.primaryUrls())
+                            : status.source();
             if (!follows && !other.isEmpty()) {
                 comparison.show(commonOptions, HistoryComparer.ENDPOINTS, other);
             }
@@ -207,7 +212,8 @@ public final class StandbyCommands {
                 throw CommandFailure.failed(
                         "this member does not know what to follow: restart all members with --standby-of first");
             }
-            if (status.role() != Standbys.Role.PRIMARY && status.progress().map(Standbys.Progress::hasData).orElse(true)) {
+            if (status.role() != Standbys.Role.PRIMARY
+                    && status.progress().map(Standbys.Progress::hasData).orElse(true)) {
                 comparison.show(commonOptions, HistoryComparer.ENDPOINTS, status.source());
             }
             confirmation.ask(

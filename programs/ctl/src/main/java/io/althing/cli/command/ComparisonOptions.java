@@ -9,8 +9,8 @@ import java.util.ServiceLoader;
 public final class ComparisonOptions extends ArgumentGroup {
     private final Argument<Boolean> isSkipped =
             flag("--no-compare", "do not first show what each side has that the other lacks");
-    private final Argument<String> secretKeys = option(
-            "--secret-keys", "file:PATH", "the master keys, for the comparison; ALTHING_SECRET_KEYS by default");
+    private final Argument<String> secretKeys =
+            option("--secret-keys", "file:PATH", "the master keys, for the comparison; ALTHING_SECRET_KEYS by default");
     private final Argument<String> workDirectory =
             option("--work-dir", "DIR", "where the comparison creates its temporary folder");
 

@@ -63,7 +63,8 @@ public final class HistorySides {
             var one = new Side(first, folder.path().resolve("first"));
             var other = new Side(second, folder.path().resolve("second"));
             if (!one.isBackup() && !other.isBackup() && BACKUP_FLAGS.stream().anyMatch(flags::containsKey)) {
-                throw CommandFailure.misused("--at, --revision and --cluster apply to a backup, and neither side is one");
+                throw CommandFailure.misused(
+                        "--at, --revision and --cluster apply to a backup, and neither side is one");
             }
             // The second side is the one that may be unreachable, so it is read first.
             return other.read(secondStore -> one.read(firstStore -> new ComparisonReport(
@@ -88,7 +89,6 @@ public final class HistorySides {
             this.place = place;
             this.work = work;
         }
-
 
         private boolean isCluster() {
             return place.equals(HistoryComparer.ENDPOINTS) || place.matches("(https?|unixs?)://.*");
@@ -120,7 +120,8 @@ public final class HistorySides {
                 return DirectoryHistory.read(path, work.resolve("store"), parser::member, use);
             }
             if (!Files.exists(path)) {
-                throw new IOException(place + " does not exist; begin the address of a cluster with http:// or https://");
+                throw new IOException(
+                        place + " does not exist; begin the address of a cluster with http:// or https://");
             }
             return readSnapshot(path, use);
         }

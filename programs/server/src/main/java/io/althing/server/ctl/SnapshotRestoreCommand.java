@@ -192,7 +192,8 @@ public final class SnapshotRestoreCommand {
             commonOptions.confirm(
                     "give up the data in " + target + ", and keep it in a quarantine directory there",
                     flagValues.is("yes"));
-            commonOptions.printNote("the old files stay in " + Quarantine.setAside(disk, target) + " until you delete them");
+            commonOptions.printNote(
+                    "the old files stay in " + Quarantine.setAside(disk, target) + " until you delete them");
         }
         Quarantine.moveIn(disk, staging, target);
     }
@@ -202,7 +203,10 @@ public final class SnapshotRestoreCommand {
         DurableFiles.delete(work);
         createDirectory(work);
         return DirectoryHistory.read(
-                directory, work.resolve("store"), serveFlagParser::member, store -> PointInTimeSnapshot.write(store, work));
+                directory,
+                work.resolve("store"),
+                serveFlagParser::member,
+                store -> PointInTimeSnapshot.write(store, work));
     }
 
     /// Decrypts a snapshot into the directory `work`, and returns the decrypted file.

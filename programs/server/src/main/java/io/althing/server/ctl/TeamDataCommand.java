@@ -68,7 +68,8 @@ final class TeamDataCommand extends ClusterCommand {
         option(arguments, flags, "s3-endpoint", "URL", "URL of S3-compatible storage; AWS by default");
         option(arguments, flags, "s3-region", "NAME", "region of the bucket");
         option(
-                arguments, flags,
+                arguments,
+                flags,
                 "secret-keys",
                 "file:PATH",
                 "the master keys, as for `serve`; ALTHING_SECRET_KEYS by default");
@@ -83,7 +84,8 @@ final class TeamDataCommand extends ClusterCommand {
                 value -> flags.put("allow-plaintext", value.toString()));
     }
 
-    private static void option(Arguments arguments, Map<String, String> flags, String name, String label, String description) {
+    private static void option(
+            Arguments arguments, Map<String, String> flags, String name, String label, String description) {
         arguments.option("--" + name, label, description, value -> flags.put(name, value));
     }
 

@@ -38,7 +38,8 @@ public record ComparisonReport(Comparison comparison, String firstName, String s
             lines.add("  and " + (side.total() - side.newest().size()) + " more");
         }
         if (!side.isCertain()) {
-            lines.add("  The other side has compacted its history, so it may have had some of these and replaced them.");
+            lines.add(
+                    "  The other side has compacted its history, so it may have had some of these and replaced them.");
         }
     }
 
@@ -65,7 +66,9 @@ public record ComparisonReport(Comparison comparison, String firstName, String s
                 .with("total", side.total())
                 .with("counts", Json.from(side.counts()))
                 .with("certain", side.isCertain())
-                .with("newest", side.newest().stream().map(ComparisonReport::json).toList());
+                .with(
+                        "newest",
+                        side.newest().stream().map(ComparisonReport::json).toList());
     }
 
     private static Json json(Comparison.Change change) {

@@ -41,7 +41,9 @@ public final class DirectoryHistory {
     /// @param work a path for a temporary copy of the store
     /// @param optionsOf parses the flags of `serve`
     /// @throws IOException if a member is running in the directory, or if the data cannot be read
-    public static <T> T read(Path directory, Path work, Function<List<String>, MemberOptions> optionsOf, StoreUse<T> use) throws IOException {
+    public static <T> T read(
+            Path directory, Path work, Function<List<String>, MemberOptions> optionsOf, StoreUse<T> use)
+            throws IOException {
         if (isBareStore(directory)) {
             return readBareStore(directory, work, use);
         }

@@ -34,7 +34,8 @@ class FirstLevelExpiriesTest {
     }
 
     private void run(String command) {
-        var words = new RedisWords(Stream.of(command.split(" ")).map(Bytes::utf8).toList());
+        var words =
+                new RedisWords(Stream.of(command.split(" ")).map(Bytes::utf8).toList());
         apply(RedisModule.MACHINE.command(RedisOperation.Execute.of(0, words, RedisRights.ALL)));
     }
 

@@ -113,9 +113,11 @@ public final class RedisTables {
             .retention(Retention.automatic("A new script replaces the oldest of 1,000 scripts.")
                     .harmlessBecause("A client gets `NOSCRIPT`, and loads its script again."));
 
-    public static final Table<Integer, Conversion> CONVERSION = Table.of(12, "conversion", Integer.class, Conversion.class)
+    public static final Table<Integer, Conversion> CONVERSION = Table.of(
+                    12, "conversion", Integer.class, Conversion.class)
             .since(FeatureLevel.THIRD)
-            .retention(Retention.automatic("Its one row is removed when the expiries of feature level 1 are converted."));
+            .retention(
+                    Retention.automatic("Its one row is removed when the expiries of feature level 1 are converted."));
 
     public static final List<Table<?, ?>> ALL =
             List.of(KEYS, FIELDS, ITEMS, SCORES, REMOVALS, MESSAGES, SCRIPTS, MEMBERS, CONVERSION);
