@@ -33,7 +33,7 @@ record RedisScenario(Recording log) {
 
     /// Stores an expiry that the rise of the feature level converts.
     void atFirstLevel() {
-        var set = Stream.of("set", "dated", "1", "exat", "9000000000").map(Bytes::utf8);
+        var set = Stream.of("set", "dated", "1", "exat", "4000000000").map(Bytes::utf8);
         log.write(RedisModule.MACHINE, RedisOperation.Execute.of(3, new RedisWords(set.toList()), RedisRights.ALL));
     }
 

@@ -58,12 +58,12 @@ class TeamRestoreTest {
     }
 
     @Test
-    void nobodyIsAskedToConfirmWhatWouldFail() {
+    void aCommandThatWouldFailAsksForNoConfirmation() {
         try (var cluster = TestCluster.inJvm(1).startAll()) {
             CliRunner ctl = CliRunner.of(cluster).typing("yes");
 
-            assertThat(ctl.run("team", "delete-data", "nobody").code()).isOne();
-            assertThat(ctl.run("team", "restore", "nobody", "--file", "missing").code())
+            assertThat(ctl.run("team", "delete-data", "absent").code()).isOne();
+            assertThat(ctl.run("team", "restore", "absent", "--file", "missing").code())
                     .isOne();
             assertThat(ctl.questions()).isEmpty();
         }

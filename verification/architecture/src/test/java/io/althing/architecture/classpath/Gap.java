@@ -29,7 +29,8 @@ record Gap(String from, List<String> to, String reason) {
                     "server.",
                     "AlthingServer Prerequisites ServeFlags ctl.BackupCommands ctl.BackupDrill ctl.BackupSource"
                             + " ctl.FileCommands$ServeFlagParser ctl.FileCommands$StartedMember ctl.FlagCommand"
-                            + " ctl.HistoryCommands ctl.HistorySides ctl.InitCommand ctl.KeyFlags ctl.PointInTimeSnapshot ctl.ProductionPlan"
+                            + " ctl.HistoryCommands ctl.HistorySides"
+                            + " ctl.InitCommand ctl.KeyFlags ctl.PointInTimeSnapshot ctl.ProductionPlan"
                             + " ctl.ResetRootPasswordCommand ctl.SnapshotDecryptCommand ctl.SnapshotRestoreCommand"
                             + " ctl.SnapshotSaveCommand ctl.SnapshotStatusCommand ctl.TeamData",
                     SERVER,
