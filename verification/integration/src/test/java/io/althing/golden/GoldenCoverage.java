@@ -85,7 +85,7 @@ final class GoldenCoverage {
             types.addAll(machine.schema().types());
             machine.tables().stream()
                     .filter(table -> !tables.contains(table))
-                    // Its row exists only right after the rise of the level. The history has an example.
+                    // Its row exists only right after the rise of the level. The replayed log writes that row.
                     .filter(table -> table != RedisTables.CONVERSION)
                     .forEach(table -> missing.add("a row in the table " + table + " of " + machine.name()));
         }
@@ -93,6 +93,8 @@ final class GoldenCoverage {
                 .flatMap(GoldenCoverage::withSubtypes)
                 // They need a second cluster. StandbyStoreTest fixes their bytes.
                 .filter(type -> !SiteChange.class.isAssignableFrom(type))
+                // The scenario compacts the history of that row, which is still part of the state hash.
+                .filter(type -> type != RedisTables.Conversion.class)
                 // Subspace.Rows only marks a table, and is not stored.
                 .filter(type -> type.isRecord() && !records.contains(type) && type != Subspace.Rows.class)
                 .forEach(type -> missing.add(type.getName()));
