@@ -7,6 +7,8 @@ import io.althing.client.suite.Scenario.Stop;
 import io.althing.client.transaction.Branch;
 import io.althing.client.transaction.Saga;
 import io.althing.client.transaction.Target;
+import io.althing.client.transaction.TransactionOptions;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -139,6 +141,10 @@ sealed interface Workload {
 
     /// Two sagas for a participant with two handlers. The tested call fails only at its first attempt.
     record Calls(Scenario scenario, ScriptedHandle handle, Operator operator) implements Workload {
+        /// A call waits at its gate while the rest of its batch starts and stops. The cluster must not
+        /// repeat the call meanwhile.
+        private static final Duration TIMEOUT = Duration.ofMinutes(10);
+
         private List<Script> all() {
             return Stream.of(tested(scenario, handle), Script.good(handle.name() + "-held"))
                     .map(script -> script.after(handle.name()))
@@ -149,9 +155,11 @@ sealed interface Workload {
         public void begin() {
             resume();
             for (Script script : all()) {
-                var branch = Branch.of("only", Target.worker(handle.name(), script.toString()));
+                var branch = Branch.of(
+                        "only", Target.worker(handle.name(), script.toString()).timeout(TIMEOUT));
                 operator.althing()
                         .transactions()
+                        .with(TransactionOptions.DEFAULT.timeout(TIMEOUT))
                         .start(Saga.of(script.id()).step(branch))
                         .await();
             }
