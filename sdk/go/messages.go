@@ -181,6 +181,10 @@ func (c *consumer) handle(conn *connection, received *pb.ReceivedMessage) {
 		request := &pb.SettleRequest{Topic: c.Topic, Group: c.Group, Settle: []*pb.Settlement{settlement}}
 		if _, err := pb.NewMessagingClient(c.client.reads()).Settle(c.reporting, request); err != nil {
 			options.Logger.Warn("a message may be delivered again", "topic", c.Topic, "error", err)
+			if errors.Is(err, ErrUnavailable) {
+				// The stream can outlast an overload. The message would then be held until it expires.
+				conn.send(&pb.ConsumeRequest{Settle: request.Settle})
+			}
 		}
 	}
 	c.requesting.Lock()

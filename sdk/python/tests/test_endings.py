@@ -69,6 +69,22 @@ class EndingsTest(unittest.TestCase):
         asyncio.run(main())
         self.assert_attempt_is_left()
 
+    def test_an_event_loop_that_ends_during_a_stop_costs_no_attempt(self):
+        async def main():
+            client, stopping = althing.aio.Client(ENDPOINT), asyncio.Event()
+
+            async def handle(message):
+                await client.close()
+                await client.get(self.name)
+                stopping.set()
+                await asyncio.Event().wait()
+
+            client.consume(self.name, self.name, handle)
+            await stopping.wait()
+
+        asyncio.run(main())
+        self.assert_attempt_is_left()
+
     def test_a_signal_that_arrives_within_an_async_handler_ends_the_program(self):
         program = self.run_program("""
             async def handle(message):
@@ -157,12 +173,17 @@ class EndingsTest(unittest.TestCase):
         self.assert_attempt_is_left()
 
     def test_a_step_that_only_meets_conflicts_costs_no_attempt(self):
-        def handle(message, step):
-            step.put(self.name, str(step.get(self.name)))
-            self.client.put(self.name, "changed meanwhile")
+        stopping = althing.Client(ENDPOINT, timeout=60)
 
-        with self.assertLogs("althing") as logs, self.client.process(self.name, self.name, handle, processing_time=2):
-            until(lambda: any("given back" in line for line in logs.output))
+        def handle(message, step):
+            step.put("copy", str(step.get(self.name)))
+            self.client.put(self.name, "changed meanwhile")
+            # The consumer must not get the message a second time.
+            stopping.close()
+
+        with self.assertLogs("althing") as logs, stopping:
+            stopping.process(self.name, self.name, handle, processing_time=6).wait()
+        self.assertIn("could not commit, so its message is given back", logs.output[0])
         self.assert_attempt_is_left()
 
     def test_wait_raises_when_the_group_is_deleted(self):

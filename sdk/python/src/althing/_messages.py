@@ -160,6 +160,9 @@ class Consumer(Worker):
                 await self._transport.call("Messaging.Settle", request, pb.SettleResponse)
         except errors.AlthingError as error:
             log.warning("a message of %s may be delivered again: %s", self._topic, error)
+            if isinstance(error, errors.UnavailableError):
+                # The stream can outlast an overload. The message would then be held until it expires.
+                connection.send(pb.ConsumeRequest(settle=[settlement]))
         finally:
             self._held.pop(received.handle, None)
             self._idle += 1

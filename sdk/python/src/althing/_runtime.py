@@ -2,6 +2,7 @@
 
 import os
 import sys
+import threading
 
 # The process that has first used gRPC for a client. A forked child inherits gRPC's state, but not its threads.
 _owner: int | None = None
@@ -35,4 +36,10 @@ def claim_process() -> None:
     """Checks the runtime, and records that this process is about to use gRPC."""
     global _owner
     require_supported()
+    if _owner is None and (3, 12) <= sys.version_info < (3, 12, 3) and not threading.main_thread().is_alive():
+        # gRPC would crash the process.
+        raise RuntimeError(
+            "this version of Python cannot start gRPC's thread after the main thread has returned: "
+            "let the main thread wait for the workers and other threads, or use Python 3.12.3 or newer"
+        )
     _owner = os.getpid()

@@ -20,7 +20,7 @@ _STOP_SECONDS = 10
 _handling: ContextVar[asyncio.Task[Any] | None] = ContextVar("handling", default=None)
 
 
-class _StopRequest(asyncio.Future[None]):
+class _Tripwire(asyncio.Future[None]):
     """Calls a function at the moment at which the task that awaits it is cancelled, before any task runs again."""
 
     def __init__(self, on_cancel: Callable[[], None]) -> None:
@@ -44,7 +44,7 @@ class Worker(Handle, ABC):
         self._stream = stream
         self._withdrawal = withdrawal
         loop = asyncio.get_running_loop()
-        self._stop_requested = _StopRequest(self._before_cancellation)
+        self._stop_requested: asyncio.Future[None] = loop.create_future()
         self._withdrawn: asyncio.Future[None] = loop.create_future()
         self._interrupted: asyncio.Future[None] = loop.create_future()
         self._failure: Exception | None = None
@@ -89,12 +89,16 @@ class Worker(Handle, ABC):
 
     async def _run(self) -> None:
         receiver = asyncio.create_task(self._receive())
-        receiver.add_done_callback(lambda _: self._request_stop())
+        tripwire = _Tripwire(self._before_cancellation)
+        guard = asyncio.create_task(asyncio.wait_for(tripwire, None))
         try:
-            await self._stop_requested
+            await _first(None, self._stop_requested, receiver)
+            self._request_stop()
             await self._drain(receiver)
         finally:
-            tasks = [receiver, *self._handlers]
+            self._request_stop()
+            _complete(tripwire)
+            tasks = [guard, receiver, *self._handlers]
             for task in tasks:
                 task.cancel()
             await asyncio.wait(tasks)
