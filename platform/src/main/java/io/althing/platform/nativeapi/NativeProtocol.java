@@ -18,6 +18,7 @@ import io.althing.platform.history.LeaderRecorder;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.platform.search.SearchService;
+import io.althing.store.auth.Caller;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
@@ -118,6 +119,11 @@ final class NativeProtocol implements Protocol, ActivitySource {
     public void writeMetrics(PrometheusText out) {
         context.controllers().writeMetrics(out);
         features.forEach(feature -> feature.writeMetrics(out));
+    }
+
+    @Override
+    public void writeMetricsFor(Caller caller, PrometheusText out) {
+        features.forEach(feature -> feature.writeMetricsFor(caller, out));
     }
 
     @Override

@@ -26,6 +26,7 @@ import io.althing.platform.settings.ProtocolSettings;
 import io.althing.platform.state.TeamRestore;
 import io.althing.platform.team.TeamNames;
 import io.althing.platform.team.TeamRows;
+import io.althing.store.auth.Caller;
 import io.althing.store.module.StateMachineModule;
 import io.grpc.BindableService;
 import java.time.Duration;
@@ -184,6 +185,11 @@ public final class MessagingFeature implements Feature {
         @Override
         public void writeMetrics(PrometheusText out) {
             messaging.writeMetrics(out);
+        }
+
+        @Override
+        public void writeMetricsFor(Caller caller, PrometheusText out) {
+            messaging.writeMetricsFor(caller, out);
         }
 
         @Override

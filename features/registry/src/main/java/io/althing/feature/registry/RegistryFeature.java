@@ -38,6 +38,7 @@ import io.althing.platform.settings.ProtocolSettings;
 import io.althing.platform.state.TeamRestore;
 import io.althing.platform.team.TeamNames;
 import io.althing.platform.team.TeamRows;
+import io.althing.store.auth.Caller;
 import io.althing.store.module.StateMachineModule;
 import io.grpc.BindableService;
 import java.io.IOException;
@@ -176,6 +177,11 @@ public final class RegistryFeature implements Feature {
             out.gauge("althing_service_subscriptions", "Clients that subscribe to a service at this member.")
                     .sample(services.subscribers().count());
             checks.writeMetrics(out);
+        }
+
+        @Override
+        public void writeMetricsFor(Caller caller, PrometheusText out) {
+            new RegistryMetrics(context.member()).writeMetricsFor(caller, out);
         }
 
         @Override

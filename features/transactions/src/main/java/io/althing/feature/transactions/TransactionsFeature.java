@@ -24,6 +24,7 @@ import io.althing.platform.settings.ProtocolSettings;
 import io.althing.platform.state.TeamRestore;
 import io.althing.platform.team.TeamNames;
 import io.althing.platform.team.TeamRows;
+import io.althing.store.auth.Caller;
 import io.althing.store.auth.Team;
 import io.althing.store.data.Bytes;
 import io.althing.store.module.KeyspaceView;
@@ -154,6 +155,11 @@ public final class TransactionsFeature implements Feature {
         @Override
         public void writeMetrics(PrometheusText out) {
             transactions.writeMetrics(out);
+        }
+
+        @Override
+        public void writeMetricsFor(Caller caller, PrometheusText out) {
+            transactions.writeMetricsFor(caller, out);
         }
 
         @Override

@@ -164,7 +164,8 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
                 .anyMatch(each -> each.isComplete() && each.metrics().isPartial())) {
             all.add(Finding.about("permission", CLUSTER)
                     .unknown(
-                            "master keys, services, topics, consumers and the limits of users were not checked",
+                            "master keys were not checked, nor were the services, topics, consumers and limits"
+                                    + " outside your own team",
                             "log in as a user with READ on the key althing/metrics, such as root; the members must"
                                     + " run with --enable-grpc-gateway"));
         }

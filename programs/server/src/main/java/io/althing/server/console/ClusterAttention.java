@@ -12,6 +12,7 @@ import io.althing.format.json.JsonRecords;
 import io.althing.format.json.JsonTrees;
 import io.althing.node.transport.MemberInfoRequest.Topic;
 import io.althing.server.telemetry.MetricsAccess;
+import io.althing.server.telemetry.MetricsAccess.Audience;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -27,25 +28,33 @@ final class ClusterAttention {
 
     private final ClusterOverview overview;
     private final InstantSource clock;
-    private final SharedResult<String> complete = new SharedResult<>(FRESH, () -> diagnose(page -> page));
-    private final SharedResult<String> withoutNames =
-            new SharedResult<>(FRESH, () -> diagnose(MetricsAccess::publicPart));
+    private final MetricsAccess access;
+    private final SharedResult<Map<Long, String>> metrics;
+    private final SharedResult<String> complete = new SharedResult<>(FRESH, () -> diagnose(Audience.Common.COMPLETE));
+    private final SharedResult<String> withoutNames = new SharedResult<>(FRESH, () -> diagnose(Audience.Common.PUBLIC));
 
-    ClusterAttention(ClusterOverview overview, InstantSource clock) {
+    ClusterAttention(ClusterOverview overview, MetricsAccess access, InstantSource clock) {
         this.overview = overview;
+        this.access = access;
         this.clock = clock;
+        this.metrics = new SharedResult<>(FRESH, () -> overview.fromAll(Topic.METRICS));
     }
 
-    /// Returns the findings as JSON. A result is reused for two seconds.
-    ///
-    /// @param showsNames whether the caller may see all metrics, or only the public ones; see
-    ///     [MetricsAccess]
-    String findings(boolean showsNames) {
-        return (showsNames ? complete : withoutNames).get();
+    /// Returns the findings for an audience as JSON. The members are asked at most once in two
+    /// seconds for each of the common audiences, and once for all teams together.
+    String findings(Audience audience) {
+        if (audience instanceof Audience.OfTeam) {
+            return diagnose(audience, metrics.get());
+        }
+        return (audience == Audience.Common.COMPLETE ? complete : withoutNames).get();
     }
 
-    private String diagnose(UnaryOperator<String> visiblePart) {
-        Map<Long, String> pages = overview.fromAll(Topic.METRICS);
+    private String diagnose(Audience audience) {
+        return diagnose(audience, overview.fromAll(Topic.METRICS));
+    }
+
+    private String diagnose(Audience audience, Map<Long, String> pages) {
+        UnaryOperator<String> visiblePart = access.filterFor(audience);
         List<ObjectNode> members = JsonTrees.asArray(overview.picture().get("members"))
                 .valueStream()
                 .map(JsonTrees::asObject)

@@ -115,7 +115,7 @@ public final class ConsoleHandler {
         this.gateway = gateway;
         this.overview = clusterOverview;
         this.traffic = new ClusterTraffic(clusterOverview, InstantSource.system());
-        this.attention = new ClusterAttention(clusterOverview, InstantSource.system());
+        this.attention = new ClusterAttention(clusterOverview, metricsAccess, InstantSource.system());
     }
 
     /// Returns the routes of the console, each with the access that it requires.
@@ -208,15 +208,15 @@ public final class ConsoleHandler {
             case "cluster" -> exchange.sendJson(overview.current());
             case "protocols" -> exchange.sendJson(traffic.protocols());
             case "clients" -> exchange.sendJson(traffic.clients());
-            case "attention" -> exchange.sendJson(attention.findings(showsAllMetrics(request)));
+            case "attention" -> exchange.sendJson(attention.findings(audienceOf(request)));
             default -> respondOfMember(exchange, request, body);
         }
     }
 
-    private boolean showsAllMetrics(Request request) {
+    private MetricsAccess.Audience audienceOf(Request request) {
         return metricsAccess
-                .showsAll(request.http.headers(), request.client)
-                .exceptionally(_ -> false)
+                .audienceOf(request.http.headers(), request.client)
+                .exceptionally(_ -> MetricsAccess.Audience.Common.PUBLIC)
                 .join();
     }
 
@@ -231,8 +231,8 @@ public final class ConsoleHandler {
             MemberInfoRequest.Topic topic =
                     isActivity ? MemberInfoRequest.Topic.ACTIVITY : MemberInfoRequest.Topic.METRICS;
             String text = overview.fromMember(Long.parseUnsignedLong(asked.group(1), 16), topic);
-            if (!isActivity && !showsAllMetrics(request)) {
-                text = MetricsAccess.publicPart(text);
+            if (!isActivity) {
+                text = metricsAccess.filterFor(audienceOf(request)).apply(text);
             }
             exchange.send(HttpResponseStatus.OK, isActivity ? JSON : TEXT, text.getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {

@@ -147,7 +147,7 @@ public final class ClientListener implements AutoCloseable {
                 new ProcessMetrics()));
         sources.addAll(protocols.metrics());
         MetricsPage page = new MetricsPage(sources);
-        var metricsAccess = new MetricsAccess(protocols.context());
+        var metricsAccess = new MetricsAccess(protocols.context(), page);
         var scrapes = protocols.context().newRequestQueue("metrics", 1, SCRAPES_WAITING_MAX);
         HttpPages pages = new HttpPages(member, version, page, scrapes, metricsAccess, etcdMetrics);
         ClusterOverview clusterOverview = new ClusterOverview(

@@ -127,11 +127,11 @@ final class HttpPages {
 
     private void metrics(Request request, Consumer<Page> reply) {
         Background.logFailure(metricsAccess
-                .showsAll(request.headers, request.client)
-                .thenCompose(showsAll -> scrapes.submit(
-                        Caller.ANONYMOUS,
+                .audienceOf(request.headers, request.client)
+                .thenCompose(audience -> scrapes.submit(
+                        audience instanceof MetricsAccess.Audience.OfTeam of ? of.caller() : Caller.ANONYMOUS,
                         0,
-                        () -> showsAll ? metrics.text() : MetricsAccess.publicPart(metrics.text())))
+                        () -> metricsAccess.filterFor(audience).apply(metrics.text())))
                 .whenComplete((text, failure) -> reply.accept(
                         failure == null
                                 ? new Page(HttpResponseStatus.OK, "text/plain; version=0.0.4; charset=utf-8", text)

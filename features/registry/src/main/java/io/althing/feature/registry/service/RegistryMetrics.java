@@ -8,7 +8,12 @@ import io.althing.feature.registry.state.datacenter.RegistryLocation;
 import io.althing.node.Member;
 import io.althing.platform.metrics.MetricsSource;
 import io.althing.platform.metrics.PrometheusText;
+import io.althing.store.auth.Caller;
+import io.althing.store.command.Authorizer;
+import io.althing.store.data.KeyRange;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
 
 /// The metrics of the registry and of the copies of other data centres.
 public record RegistryMetrics(Member member) implements MetricsSource {
@@ -28,10 +33,26 @@ public record RegistryMetrics(Member member) implements MetricsSource {
                 .sample(totals.instances(), "kind", "instance")
                 .sample(totals.nodes(), "kind", "node")
                 .sample(totals.checks(), "kind", "check");
-        out.gauge("althing_service_failing_instances", "Instances of a service that have a failing health check.");
-        registry.failingInstances(FAILING_CHECKS_MAX)
-                .forEach((service, count) -> out.sample(count, "service", service));
+        writeFailing(registry.failingInstances(FAILING_CHECKS_MAX), out);
         writeMetrics(out, new DatacentersView(member.store()).nearestFirst());
+    }
+
+    @Override
+    public void writeMetricsFor(Caller caller, PrometheusText out) {
+        Authorizer authorizer = member.store().authorizer();
+        Predicate<String> mayRead =
+                service -> authorizer.checkRead(caller, KeyRange.single(RegistryView.serviceName(service))) == null;
+        writeFailing(
+                member.store()
+                        .read(
+                                RegistryModule.NUMBER,
+                                keys -> new RegistryView(keys).failingInstances(mayRead, FAILING_CHECKS_MAX)),
+                out);
+    }
+
+    private static void writeFailing(Map<String, Integer> instancesByService, PrometheusText out) {
+        out.gauge("althing_service_failing_instances", "Instances of a service that have a failing health check.");
+        instancesByService.forEach((service, count) -> out.sample(count, "service", service));
     }
 
     private void writeMetrics(PrometheusText out, List<Datacenter> datacenters) {

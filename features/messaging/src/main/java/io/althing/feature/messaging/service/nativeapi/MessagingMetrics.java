@@ -4,12 +4,18 @@ import io.althing.feature.messaging.service.MessagingAccess;
 import io.althing.feature.messaging.state.MessagingReader;
 import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.GroupState;
+import io.althing.feature.messaging.state.model.MessagingNames;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.platform.metrics.MetricsSource;
 import io.althing.platform.metrics.PrometheusText;
-import io.althing.platform.state.Row;
+import io.althing.platform.read.ReadPermission;
+import io.althing.platform.state.Page;
+import io.althing.store.auth.Caller;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
 /// Reports the sizes of topics and the backlogs of consumer groups as metrics. All members that are
 /// up to date report the same values.
@@ -48,30 +54,52 @@ record MessagingMetrics(MessagingAccess access) implements MetricsSource {
         }
     }
 
-    private record Found(
-            List<Size> topics, List<Backlog> groups, List<String> names, List<Integer> deadLetters, int scheduled) {
-        static Found of(MessagingReader reader) {
-            var groups = reader.groups("", GROUPS_MAX, _ -> true).rows().stream()
-                    .map(Row::value)
-                    .toList();
+    private record Found(List<Size> topics, List<Backlog> groups, List<String> names, List<Integer> deadLetters) {
+        static Found of(MessagingReader reader, Predicate<String> isTopicShown, Predicate<String> isGroupShown) {
+            List<ConsumerGroup> groups = first(GROUPS_MAX, token -> reader.groups(token, GROUPS_MAX, isGroupShown));
             return new Found(
-                    reader.topics("", TOPICS_MAX, _ -> true).rows().stream()
-                            .map(each -> Size.of(reader, each.value().topic()))
+                    first(TOPICS_MAX, token -> reader.topics(token, TOPICS_MAX, isTopicShown)).stream()
+                            .map(each -> Size.of(reader, each.topic()))
                             .toList(),
                     groups.stream()
                             .flatMap(group -> reader.topicsOf(group.name()).stream()
+                                    .filter(isTopicShown)
                                     .map(topic -> Backlog.of(reader, topic, group.name())))
                             .limit(GROUPS_MAX)
                             .toList(),
                     groups.stream().map(ConsumerGroup::name).toList(),
-                    groups.stream().map(each -> reader.deadLetters(each.name())).toList(),
-                    reader.scheduled());
+                    groups.stream().map(each -> reader.deadLetters(each.name())).toList());
+        }
+
+        /// Returns the first values of a list. A page can be empty, because it skips the names of others.
+        private static <V> List<V> first(int limit, Function<String, Page<String, V>> pageAfter) {
+            List<V> values = new ArrayList<>();
+            String token = "";
+            do {
+                Page<String, V> page = pageAfter.apply(token);
+                page.rows().stream().limit(limit - values.size()).forEach(row -> values.add(row.value()));
+                token = page.token();
+            } while (!token.isEmpty() && values.size() < limit);
+            return values;
         }
     }
 
     @Override
     public void writeMetrics(PrometheusText out) {
-        var found = access.readNow(Found::of);
+        write(access.readNow(reader -> Found.of(reader, _ -> true, _ -> true)), out);
+        out.gauge("althing_scheduled_messages", "Messages that wait for their delivery time.")
+                .sample((int) access.readNow(MessagingReader::scheduled));
+    }
+
+    @Override
+    public void writeMetricsFor(Caller caller, PrometheusText out) {
+        Predicate<String> mayReadTopic = topic -> access.may(caller, MessagingAccess.toRead(topic));
+        Predicate<String> mayReadGroup =
+                group -> access.may(caller, ReadPermission.of(MessagingNames.permissionOfGroup(group)));
+        write(access.readNow(reader -> Found.of(reader, mayReadTopic, mayReadGroup)), out);
+    }
+
+    private static void write(Found found, PrometheusText out) {
         out.gauge("althing_topic_bytes", "Size of the messages that a topic keeps.");
         found.topics().forEach(each -> out.sample(each.bytes(), "topic", each.topic()));
         out.counter("althing_topic_messages_total", "Messages that a topic has received.");
@@ -104,7 +132,5 @@ record MessagingMetrics(MessagingAccess access) implements MetricsSource {
         for (int i = 0; i < found.names().size(); i++) {
             out.sample(found.deadLetters().get(i), "group", found.names().get(i));
         }
-        out.gauge("althing_scheduled_messages", "Messages that wait for their delivery time.")
-                .sample(found.scheduled());
     }
 }

@@ -391,6 +391,11 @@ public final class MessagingService extends MessagingGrpc.MessagingImplBase impl
                 .sample(consumers.size());
     }
 
+    @Override
+    public void writeMetricsFor(Caller caller, PrometheusText out) {
+        new MessagingMetrics(access).writeMetricsFor(caller, out);
+    }
+
     /// Ends all consumer streams before the member stops, so that the consumers continue at another
     /// member.
     public void drain() {

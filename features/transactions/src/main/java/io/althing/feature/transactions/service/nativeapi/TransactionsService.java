@@ -270,11 +270,22 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
                 .sample(totals.committing(), "state", "committing")
                 .sample(totals.rollingBack(), "state", "rolling_back")
                 .sample(totals.over(), "state", "over");
-        out.gauge("althing_transactions_stuck_branches", "Branches whose calls keep failing.")
-                .sample(totals.stuckBranches());
+        writeStuckBranches(totals.stuckBranches(), out);
         callers.writeMetrics(out);
         out.gauge("althing_transactions_workers", "Programs that are connected to this member as participants.")
                 .sample(workers.count());
+    }
+
+    @Override
+    public void writeMetricsFor(Caller caller, PrometheusText out) {
+        int stuck = access.state()
+                .readNow(keys -> new TransactionReader(keys).stuckBranches(each -> access.mayRead(caller, each)));
+        writeStuckBranches(stuck, out);
+    }
+
+    private static void writeStuckBranches(int count, PrometheusText out) {
+        out.gauge("althing_transactions_stuck_branches", "Branches whose calls keep failing.")
+                .sample(count);
     }
 
     @Override
