@@ -1,7 +1,6 @@
 package io.althing.feature.tasks.state;
 
 import static io.althing.feature.tasks.state.TaskTables.ACTORS;
-import static io.althing.feature.tasks.state.TaskTables.CHANGED;
 import static io.althing.feature.tasks.state.TaskTables.DUE;
 import static io.althing.feature.tasks.state.TaskTables.ENDED;
 import static io.althing.feature.tasks.state.TaskTables.GROUPS;
@@ -15,12 +14,14 @@ import io.althing.feature.tasks.state.TaskTables.Job;
 import io.althing.feature.tasks.state.TaskTables.Node;
 import io.althing.feature.tasks.state.TaskTables.Phase;
 import io.althing.platform.state.Row;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.module.Workspace;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -48,6 +49,7 @@ final class PlacementPass {
     private final SortedMap<String, Actor> actors = new TreeMap<>();
     private final SortedMap<String, Long> stepsByTeam = new TreeMap<>();
     private final List<String> deferredGroups = new ArrayList<>();
+    private final SortedSet<String> changedPools = new TreeSet<>();
     private int changes;
 
     PlacementPass(Workspace keys) {
@@ -80,9 +82,10 @@ final class PlacementPass {
                 periodicSteps = finish(free);
             }
         }
-        if (changes > 0) {
-            CHANGED.add(keys, TaskTables.ONLY);
-        }
+        // Before level 3, one row stands for all pools, and a pass writes it once.
+        changedPools.stream()
+                .limit(keys.featureLevel() < FeatureLevel.THIRD ? 1 : Long.MAX_VALUE)
+                .forEach(pool -> PoolChanges.record(keys, pool));
         return keys.budget().usedSteps() - periodicSteps;
     }
 
@@ -181,14 +184,21 @@ final class PlacementPass {
                 JOBS.delete(keys, id);
                 // Schedule another pass to remove the groups that the job's detached actors have created.
                 DUE.add(keys, new Due(keys.timeAfter(1)));
-                changes++;
+                changed(job.pool());
             }
         });
         int excess = ENDED.all().count(keys) - TaskLimits.ENDED_MAX;
         each(excess > 0 ? ENDED.all().surplus(keys, excess, this::ownerOf) : List.of(), ended -> {
             TaskRepetitions.add(keys, ended);
             (ended.isGroup() ? GROUPS : ACTORS).delete(keys, ended.id());
-            changes++;
+            changed(
+                    ended.isGroup()
+                            ? Objects.requireNonNull(groups.get(ended.id()))
+                                    .spec()
+                                    .pool()
+                            : Objects.requireNonNull(actors.get(ended.id()))
+                                    .spec()
+                                    .pool());
         });
         TaskRepetitions.deleteExpired(keys);
     }
@@ -219,12 +229,17 @@ final class PlacementPass {
     private void put(String id, Actor actor) {
         actors.put(id, actor);
         TaskModule.put(keys, id, actor);
-        changes++;
+        changed(actor.spec().pool());
     }
 
     private void put(String id, Group group) {
         groups.put(id, group);
         GROUPS.put(keys, id, group);
+        changed(group.spec().pool());
+    }
+
+    private void changed(String pool) {
+        changedPools.add(pool);
         changes++;
     }
 }

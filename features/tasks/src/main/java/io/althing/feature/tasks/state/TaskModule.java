@@ -2,7 +2,6 @@ package io.althing.feature.tasks.state;
 
 import static io.althing.feature.tasks.state.TaskRepetitions.requireSameContent;
 import static io.althing.feature.tasks.state.TaskTables.ACTORS;
-import static io.althing.feature.tasks.state.TaskTables.CHANGED;
 import static io.althing.feature.tasks.state.TaskTables.COMMON;
 import static io.althing.feature.tasks.state.TaskTables.CREATIONS;
 import static io.althing.feature.tasks.state.TaskTables.DUE;
@@ -27,6 +26,7 @@ import io.althing.feature.tasks.state.TaskTables.Session;
 import io.althing.platform.state.Refusal;
 import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.auth.RangePermission;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Bytes;
 import io.althing.store.module.KeyspaceView;
@@ -99,8 +99,8 @@ public final class TaskModule extends TypedStateMachine<TaskOperation> {
         return new Accepted();
     }
 
-    private static void changed(Workspace keys) {
-        CHANGED.add(keys, ONLY);
+    private static void changed(Workspace keys, String pool) {
+        PoolChanges.record(keys, pool);
         DUE.add(keys, new Due(0));
     }
 
@@ -113,6 +113,9 @@ public final class TaskModule extends TypedStateMachine<TaskOperation> {
         if (session == null) {
             SESSIONS.put(keys, open.session(), new Session(open.ttlMillis(), "", 0, open.pool()), open.session());
             POOLS.put(keys, open.pool(), new Pool(pool.secret(), pool.sessions() + 1));
+            if (pool.sessions() == 0 && keys.featureLevel() >= FeatureLevel.THIRD) {
+                PoolChanges.record(keys, open.pool());
+            }
         } else if (!session.pool().equals(open.pool())) {
             throw Refusal.Kind.ALREADY_EXISTS.because("the lease has a session in another pool: use a new lease");
         }
@@ -165,7 +168,7 @@ public final class TaskModule extends TypedStateMachine<TaskOperation> {
         if (JOBS.get(keys, (long) session.job()) instanceof Job job) {
             JOBS.put(keys, (long) session.job(), new Job(job.program(), keys.nextRevision(), job.pool()));
         }
-        changed(keys);
+        changed(keys, session.pool());
     }
 
     @Override
@@ -197,7 +200,7 @@ public final class TaskModule extends TypedStateMachine<TaskOperation> {
         NODES.put(keys, register.id(), new Node(register.offer(), false, 0, session.pool()));
         var withNode = new Session(session.ttlMillis(), register.id(), session.job(), session.pool());
         SESSIONS.put(keys, register.session(), withNode, register.session());
-        changed(keys);
+        changed(keys, session.pool());
     }
 
     /// Returns the greatest id of a job that this cluster, or a primary before it, may have issued.
@@ -231,7 +234,7 @@ public final class TaskModule extends TypedStateMachine<TaskOperation> {
                 start.session(),
                 new Session(session.ttlMillis(), session.node(), id, session.pool()),
                 start.session());
-        CHANGED.add(keys, ONLY);
+        PoolChanges.record(keys, session.pool());
         return new JobStarted(id, job);
     }
 
@@ -265,7 +268,7 @@ public final class TaskModule extends TypedStateMachine<TaskOperation> {
         TaskLimits.requireSpace(keys, spec.pool());
         ACTORS.put(keys, create.id(), new Actor(spec, Phase.PENDING, 0, 0, "", -1, "", "", 0));
         CREATIONS.put(keys, create.id(), new TaskTables.Creation(create.creation()));
-        changed(keys);
+        changed(keys, spec.pool());
     }
 
     private static void startActor(TaskOperation.StartActor start, Workspace keys) {
@@ -274,7 +277,7 @@ public final class TaskModule extends TypedStateMachine<TaskOperation> {
                 && actor.phase() == Phase.STARTING
                 && actor.incarnation() == start.incarnation()) {
             ACTORS.put(keys, start.actor(), actor.started(start.address()));
-            CHANGED.add(keys, ONLY);
+            PoolChanges.record(keys, start.pool());
         }
     }
 
@@ -289,7 +292,7 @@ public final class TaskModule extends TypedStateMachine<TaskOperation> {
                     ? actor.restartedOrDead(revision, stop.reason())
                     : actor.dead(revision, stop.reason());
             put(keys, stop.actor(), next);
-            changed(keys);
+            changed(keys, stop.pool());
         }
     }
 
@@ -330,7 +333,7 @@ public final class TaskModule extends TypedStateMachine<TaskOperation> {
                 keys,
                 create.id(),
                 new Group(spec, Collections.nCopies(spec.bundles().size(), ""), 0));
-        changed(keys);
+        changed(keys, spec.pool());
     }
 
     private static void removeGroup(String id, String pool, Workspace keys) {
@@ -338,7 +341,7 @@ public final class TaskModule extends TypedStateMachine<TaskOperation> {
                 && group.endedRevision() == 0
                 && group.spec().pool().equals(pool)) {
             GROUPS.put(keys, id, new Group(group.spec(), List.of(), keys.nextRevision()));
-            changed(keys);
+            changed(keys, pool);
         }
     }
 

@@ -191,16 +191,15 @@ public final class TaskTables {
     /// A time at which a [PlacementPass] must run.
     public record Due(long dueMillis) implements Timer {}
 
-    /// The key of the single row in [#COMMON] and [#CHANGED].
+    /// The key of the single row in [#COMMON], and of the row of all pools in [#CHANGED].
     public static final long ONLY = 0;
 
     public static final Table<Long, Common> COMMON =
             table(1, "common", Long.class, Common.class).retention(Retention.fixedRows(1));
 
-    /// Has one row, which is written with every change that clients can see. The row's revision is
-    /// therefore the revision of the control state.
-    public static final Table<Long, Empty> CHANGED =
-            table(2, "changed", Long.class, Empty.class).retention(Retention.fixedRows(1));
+    /// Has rows that are written with every change that clients can see: see [PoolChanges].
+    public static final Table<Long, Empty> CHANGED = table(2, "changed", Long.class, Empty.class)
+            .retention(Retention.automatic("The last session of the pool ends. One row always stays."));
 
     /// The sessions, keyed by the id of their lease. Each row is attached to that lease.
     public static final Table<Long, Session> SESSIONS =

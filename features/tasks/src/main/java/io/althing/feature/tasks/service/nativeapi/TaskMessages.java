@@ -9,6 +9,7 @@ import io.althing.api.v1.TaskJob;
 import io.althing.api.v1.TaskNode;
 import io.althing.api.v1.TaskPlacementGroup;
 import io.althing.api.v1.TaskView;
+import io.althing.feature.tasks.state.PoolChanges;
 import io.althing.feature.tasks.state.TaskLimits;
 import io.althing.feature.tasks.state.TaskPools;
 import io.althing.feature.tasks.state.TaskTables;
@@ -83,8 +84,7 @@ final class TaskMessages {
     }
 
     static TaskView view(KeyspaceView keys, long knownRevision, String pool) {
-        var changed = TaskTables.CHANGED.row(keys, TaskTables.ONLY);
-        var view = TaskView.newBuilder().setRevision(changed == null ? 0 : changed.modRevision());
+        var view = TaskView.newBuilder().setRevision(PoolChanges.revision(keys, pool));
         if (view.getRevision() <= knownRevision) {
             return view.build();
         }
