@@ -199,8 +199,8 @@ public final class StateAccess<O> {
     }
 
     /// Returns whether a lease of another team must look to the caller as if it did not exist.
-    public boolean isLeaseHidden(Caller caller, long lease) {
-        return readers.member.store().authorizer().isLeaseHidden(caller, lease);
+    public boolean isLeaseUnlisted(Caller caller, long lease) {
+        return readers.member.store().authorizer().isLeaseUnlisted(caller, lease);
     }
 
     /// Returns whether a caller has a permission now.

@@ -15,6 +15,10 @@ import org.jspecify.annotations.Nullable;
 public final class TeamRules {
 
     private static final Pattern RANDOM_ID = Pattern.compile("\\p{XDigit}{8}(-?\\p{XDigit}{4}){3}-?\\p{XDigit}{12}");
+
+    /// The ids that members issue to Seata's clients: an address, a port and a random number.
+    private static final Pattern SEATA_ID = Pattern.compile("\\S+:\\d+:\\d{12,}");
+
     private static final Pattern SEPARATOR = Pattern.compile("[^a-z0-9]");
 
     private final AuthState auth;
@@ -197,15 +201,17 @@ public final class TeamRules {
                 && !ofUser(Objects.requireNonNullElse(caller.user(), "")).contains(team);
     }
 
-    /// Works like [#isForeignId], but for the user of a team it does not depend on which other teams
-    /// exist. Use it for ids that are not in use, so that no team can probe for the names of teams.
+    /// Works like [#isForeignId], but for the user of a team it does not depend on what exists. To
+    /// such a user, each id may be foreign unless it begins with its team or cannot be guessed. That
+    /// includes the ids of root and of users without a team.
     public boolean mayBeForeignId(Caller caller, String id) {
         if (ofCaller(caller) == null || RANDOM_ID.matcher(id).lookingAt()) {
             return isForeignId(caller, id);
         }
         String word = firstWord(id);
         return Team.isName(word)
-                && !ofUser(Objects.requireNonNull(caller.user())).contains(new Team(word));
+                ? !ofUser(Objects.requireNonNull(caller.user())).contains(new Team(word))
+                : !SEATA_ID.matcher(id).matches();
     }
 
     private static String firstWord(String id) {

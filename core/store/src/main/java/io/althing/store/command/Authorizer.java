@@ -10,6 +10,7 @@ import io.althing.store.auth.LeaseOwner;
 import io.althing.store.auth.LoginProof;
 import io.althing.store.auth.PermissionSpace;
 import io.althing.store.auth.RangePermission;
+import io.althing.store.auth.Team;
 import io.althing.store.auth.User;
 import io.althing.store.auth.UserPermissions;
 import io.althing.store.command.CommandResult.Failure;
@@ -186,6 +187,17 @@ public final class Authorizer {
                                         .teams()
                                         .isForeignId(caller, owner.team().name())
                         : checkLeaseKeys(caller, leaseId) != null);
+    }
+
+    /// Returns whether a list of leases or sessions must omit a lease. These are the hidden leases.
+    /// For a user without a team, they are also the leases of each team whose keys it may not read.
+    public boolean isLeaseUnlisted(Caller caller, long leaseId) {
+        if (isInTeam(caller)) {
+            return isLeaseHidden(caller, leaseId);
+        }
+        return LeaseOwner.decode(leaseOwners.apply(leaseId)).team() instanceof Team team
+                && checkRead(caller, KeyRange.prefix(Bytes.utf8(team.name() + "/"))) != null
+                && (leaseKeys.apply(leaseId).isEmpty() || checkLeaseKeys(caller, leaseId) != null);
     }
 
     /// Checks that the caller is root.

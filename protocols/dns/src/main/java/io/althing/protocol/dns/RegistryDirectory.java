@@ -118,7 +118,7 @@ final class RegistryDirectory implements DnsDirectory {
 
     /// Executes a prepared query against the whole store, because it reads several state machines.
     private @Nullable QueryResult query(StoreView store, String name) {
-        PreparedQuery query = registry.isCopy() ? null : PreparedSearch.find(store, name);
+        PreparedQuery query = registry.isCopy() ? null : PreparedSearch.find(store, name, _ -> true);
         if (query == null || !isServiceReadable(query.target().service())) {
             return null;
         }

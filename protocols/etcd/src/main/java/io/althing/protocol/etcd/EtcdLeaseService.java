@@ -177,7 +177,7 @@ public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
         Caller caller = AuthenticationInterceptor.currentCaller();
         UnaryResponses.respondLinearizable(member, call, store -> {
             var leases = store.leases().stream()
-                    .filter(lease -> !store.authorizer().isLeaseHidden(caller, lease.id()))
+                    .filter(lease -> !store.authorizer().isLeaseUnlisted(caller, lease.id()))
                     .toList();
             for (GrantedLease lease : leases) {
                 RequestErrors.throwIfFailed(store.authorizer().checkLeaseKeys(caller, lease.id()));

@@ -20,6 +20,7 @@ import io.althing.store.module.KeyspaceView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -168,12 +169,18 @@ public record ConsulView(KeyspaceView keys) {
     /// The comparison ignores the case of ASCII letters. A name that is longer than
     /// [PreparedQuery#NAME_LENGTH_MAX] matches nothing.
     public @Nullable Versioned<PreparedQuery> queryFor(String name) {
+        return queryFor(name, _ -> true);
+    }
+
+    /// Works like [#queryFor(String)], as if only the visible queries existed.
+    public @Nullable Versioned<PreparedQuery> queryFor(String name, Predicate<PreparedQuery> isVisible) {
         if (name.length() > PreparedQuery.NAME_LENGTH_MAX) {
             return null;
         }
         for (int end = name.length(); end >= 0; end--) {
             var query = queryNamed(name.substring(0, end));
             if (query != null
+                    && isVisible.test(query.value())
                     && (end == name.length() || query.value().template().matchesPrefix())) {
                 return query;
             }

@@ -42,7 +42,7 @@ final class ListResponses {
     private ListResponses(ProtocolContext context, Caller caller, KeyspaceView keys) {
         var access = context.access(CoordinationModule.MACHINE);
         this.member = context.member();
-        this.isSessionHidden = id -> access.isLeaseHidden(caller, id);
+        this.isSessionHidden = id -> access.isLeaseUnlisted(caller, id);
         this.keys = keys;
         this.listing = new ResourceListing(
                 keys, name -> access.mayRead(caller, ReadPermission.of(PermissionSpace.COORDINATION, name)));

@@ -3,6 +3,7 @@ package io.althing.feature.keys.state;
 import io.althing.platform.state.Refusal;
 import io.althing.store.auth.Team;
 import io.althing.store.auth.User;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.KeyspaceView;
@@ -131,7 +132,8 @@ final class Percolator {
     }
 
     /// Refuses a team's request to finish a transaction whose locks or decision another team
-    /// has written.
+    /// has written. From level 3, the same holds for the transactions of root and of users without a
+    /// team, unless they have locked one of the team's keys.
     static void refuseOtherTeam(Workspace keys, TxId transaction) {
         if (!(keys.team() instanceof Team own)) {
             return;
@@ -141,11 +143,24 @@ final class Percolator {
                 first == null
                         ? KeysTables.DECISIONS.bytesOf(transaction)
                         : KeysTables.PREWRITES.bytesOf(first.key().key()));
+        if (account == User.account(own.ownRole())) {
+            return;
+        }
         if (account != 0
-                && account != User.account(own.ownRole())
                 && keys.auth().teams().all().stream().anyMatch(team -> User.account(team.ownRole()) == account)) {
             throw Refusal.Kind.PERMISSION_DENIED.because(
                     "this transaction belongs to another team. If it was abandoned,"
+                            + " root can run `ctl shards clean-up`");
+        }
+        KeyRange ownKeys = KeyRange.prefix(Bytes.utf8(own.name() + "/"));
+        if (keys.featureLevel() >= FeatureLevel.THIRD
+                && (first != null || KeysTables.DECISIONS.contains(keys, transaction))
+                && KeysTables.PREWRITERS
+                        .where(transaction)
+                        .scan(keys)
+                        .noneMatch(row -> ownKeys.contains(row.key().key()))) {
+            throw Refusal.Kind.PERMISSION_DENIED.because(
+                    "this transaction belongs to a user outside your team. If it was abandoned,"
                             + " root can run `ctl shards clean-up`");
         }
     }

@@ -1,21 +1,26 @@
 package io.althing.feature.registry.service;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.registry.state.Registered;
 import io.althing.feature.registry.state.RegistryOperation;
 import io.althing.feature.registry.state.RegistryRequest;
 import io.althing.feature.registry.state.RegistryView;
+import io.althing.feature.registry.state.model.Check;
 import io.althing.feature.registry.state.model.CheckId;
 import io.althing.feature.registry.state.model.Instance;
 import io.althing.feature.registry.state.model.InstanceId;
+import io.althing.feature.registry.state.model.MemberCheck;
 import io.althing.format.json.InvalidJsonException;
 import io.althing.format.json.JsonTrees;
 import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.expansion.JsonText;
 import io.althing.platform.read.ReadPermission;
 import io.althing.platform.read.StateAccess;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.DerivedNames;
 import io.althing.store.auth.TeamRules;
+import io.althing.store.command.CommandResult;
 import io.althing.store.data.Bytes;
 import io.althing.store.module.AsciiCase;
 import java.util.ArrayList;
@@ -23,7 +28,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
@@ -94,6 +98,10 @@ public final class RegistrationRules {
                     && !mayWrite.test(RegistryView.nodeName(instance.id().node()))) {
                 services.put(instance.id(), instance.service());
                 if (!instance.service().equals(serviceOf(instance.id(), mayWrite, view))) {
+                    // Another id would not help, and an existing instance of this service gets the same error.
+                    if (!mayWrite.test(RegistryView.serviceName(instance.service()))) {
+                        throw RequestErrors.of(CommandResult.Failure.PERMISSION_DENIED);
+                    }
                     teams.checkNewId(caller, "instance", instance.id().name(), ownerOf(instance.service()));
                 }
             } else if (operation instanceof RegistryOperation.PutCheck(var check, var _)
@@ -114,18 +122,35 @@ public final class RegistrationRules {
         }
     }
 
-    /// Returns whether the name of a node or of one of its checks shows that it belongs to another
-    /// team than the caller's.
-    public static boolean isOfOtherTeam(
-            TeamRules teams, Caller caller, RegistryView view, String node, List<String> checks) {
-        BiPredicate<String, Boolean> isForeign =
-                (name, exists) -> exists ? teams.isForeignId(caller, name) : teams.mayBeForeignId(caller, name);
-        Predicate<String> isForeignCheck = check -> isForeign.test(
-                DERIVED_CHECK.matcher(check).replaceFirst(""), view.check(new CheckId(node, check)) != null);
-        String owner = ownerOf(node.replaceFirst("(?i)^(sdk|nacos)-", ""));
-        return teams.ofCaller(caller) != null
-                && (isForeign.test(owner, view.node(view.spellingOfNode(node)) != null) && !view.isOfMember(node)
-                        || checks.stream().anyMatch(isForeignCheck));
+    /// Returns whether a request of a team refers to a node or check that may belong to somebody
+    /// else. The result is the same whether or not that node or check exists.
+    ///
+    /// @param mayUse tests whether the caller may read or write a permission key
+    /// @param isNodeOfAgent whether the node's own agent has forwarded the request
+    public static boolean mayBeForeign(
+            TeamRules teams,
+            Caller caller,
+            Predicate<Bytes> mayUse,
+            RegistryView view,
+            String node,
+            boolean isNodeOfAgent,
+            List<String> checks) {
+        if (teams.ofCaller(caller) == null || mayUse.test(RegistryView.nodeName(node))) {
+            return false;
+        }
+        Predicate<String> mayUseService = service -> mayUse.test(RegistryView.serviceName(service));
+        boolean isKnownNode = isNodeOfAgent
+                || view.isOfMember(node)
+                || !teams.mayBeForeignId(caller, ownerOf(node.replaceFirst("(?i)^(sdk|nacos)-", "")))
+                || !view.instancesOn(node, mayUseService).isEmpty();
+        Predicate<String> isKnownCheck = name -> name.equals(MemberCheck.NAME)
+                || !teams.mayBeForeignId(caller, DERIVED_CHECK.matcher(name).replaceFirst(""))
+                || view.check(new CheckId(node, name)) instanceof Registered<Check> check
+                        && (check.value().instance().isEmpty()
+                                ? isNodeOfAgent
+                                : !serviceOf(new InstanceId(node, check.value().instance()), mayUse, view)
+                                        .isEmpty());
+        return !isKnownNode || !checks.stream().allMatch(isKnownCheck);
     }
 
     /// Returns the service of an instance, or the empty string if there is no such instance. One

@@ -101,7 +101,8 @@ final class AgentServices {
                     String hash = hash(json);
                     json.put("ContentHash", hash);
                     return call.json(json).with(ApiResponse.CONTENT_HASH, hash);
-                }));
+                },
+                scope.showsRevision()));
     }
 
     private static String hash(ObjectNode json) {

@@ -18,6 +18,7 @@ import io.althing.protocol.consul.registry.RegistrationPermissions;
 import io.althing.protocol.consul.registry.RegistryChanges;
 import io.althing.protocol.consul.registry.RegistryProposer;
 import java.util.List;
+import java.util.function.BiConsumer;
 
 /// Registers and deregisters nodes, services and checks directly in the catalog. This is for those
 /// that no agent manages, such as external services.
@@ -37,8 +38,8 @@ final class CatalogRegistration {
                 .toList();
         JsonFields single = fields.object("Check");
         var check = single == null ? null : CheckJson.parseForCatalog(single, node);
-        RegistryChanges.read(call, changes -> {
-            RegistrationPermissions.refuseOtherTeams(call, changes.view(), node, List.of());
+        BiConsumer<RegistryChanges, String> register = (changes, agentNode) -> {
+            RegistrationPermissions.refuseForeign(call, changes.view(), node, agentNode, List.of());
             var spellings = new KnownSpellings(changes.view());
             if (!isNodeKept || changes.view().node(changes.view().spellingOfNode(node)) == null) {
                 changes.put(withKnownId(spellings.of(described), changes.view()));
@@ -51,7 +52,9 @@ final class CatalogRegistration {
                 changes.put(spellings.of(check));
             }
             changes.write(() -> call.respond(JsonTrees.of(true)));
-        });
+        };
+        RegistrationPermissions.findAgentNode(
+                call, agentNode -> RegistryChanges.read(call, changes -> register.accept(changes, agentNode)));
     }
 
     /// Returns the node with its existing ID filled in, if the registration has no ID.

@@ -57,7 +57,7 @@ public final class EventRoutes {
     }
 
     private static void list(ApiCall call) {
-        call.answer(new BlockingQuery(
+        var query = new BlockingQuery(
                 ConsulModule.MACHINE,
                 ConsulView.changesOfEvents(),
                 keys -> {
@@ -68,7 +68,9 @@ public final class EventRoutes {
                     var list = JsonTrees.array();
                     events(call, new ConsulView(keys)).forEach(event -> list.add(json(event)));
                     return call.json(list);
-                }));
+                });
+        // The revision is that of an event that the caller may read, and clients find it again in the event's id.
+        call.answer(query.showingRevisionIf(_ -> true));
     }
 
     private static List<UserEvent> events(ApiCall call, ConsulView view) {

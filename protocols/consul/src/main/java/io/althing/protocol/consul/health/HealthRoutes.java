@@ -47,6 +47,9 @@ public final class HealthRoutes {
         String node = call.part(0);
         RegistryReader.answer(call, Scope.node(node), reader -> {
             String spelling = reader.view().spellingOfNode(node);
+            // Check the permission even for an unknown node, so that the "filtered" header does not reveal whether
+            // it exists.
+            reader.maySeeNode(spelling);
             var checks = reader.checksOn(spelling, true).stream()
                     .filter(check -> !call.has(RUN_BY_AGENT)
                             || !check.value().definition().agent().isEmpty())

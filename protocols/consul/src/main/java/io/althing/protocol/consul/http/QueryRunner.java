@@ -16,6 +16,7 @@ import io.althing.platform.read.StateAccess;
 import io.althing.platform.read.Subscription;
 import io.althing.platform.waiting.WaitingCall;
 import io.althing.protocol.consul.http.SharedResponses.Shared;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.module.KeyspaceView;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
@@ -59,6 +60,7 @@ public final class QueryRunner {
         private final StateAccess<?> state;
         private final ReadPermission unchangedRights;
         private final SharedResponses.Key sharedAs;
+        private final boolean showsRevision;
 
         Reading(ApiCall call, BlockingQuery query, @Nullable KeyScope name) {
             this.call = call;
@@ -70,6 +72,7 @@ public final class QueryRunner {
             var parameters = new TreeMap<>(call.parameters());
             parameters.keySet().removeAll(PER_CLIENT_PARAMETERS);
             this.sharedAs = new SharedResponses.Key(call.caller(), call.path(), parameters);
+            this.showsRevision = query.showsRevision().test(call.permissions());
         }
 
         /// Reads the state, and then responds or waits.
@@ -124,13 +127,28 @@ public final class QueryRunner {
                 return !options.hash().equals(response(shared, keys).headers().get(ApiResponse.CONTENT_HASH));
             }
             long known = options.index();
+            if (hasContentIndex(keys)) {
+                return ContentIndex.of(sharedResponse(shared, keys), known) != known;
+            }
             return known == 0 || shared.index(keys, query) > known || Long.compareUnsigned(known, keys.revision()) > 0;
         }
 
         private ApiResponse response(Shared shared, KeyspaceView keys) {
-            ApiResponse response =
-                    shared.response(keys, context.member().store().auth(), query);
+            ApiResponse response = sharedResponse(shared, keys);
+            if (hasContentIndex(keys)) {
+                response = response.with(ApiResponse.INDEX, Long.toString(ContentIndex.of(response, options.index())));
+            }
             return options.isCached() ? response.with("X-Cache", "HIT").with("Age", "0") : response;
+        }
+
+        private ApiResponse sharedResponse(Shared shared, KeyspaceView keys) {
+            return shared.response(keys, context.member().store().auth(), query);
+        }
+
+        /// All members must know both kinds of index. Otherwise a client that alternates between an
+        /// old and a new member would never block.
+        private boolean hasContentIndex(KeyspaceView keys) {
+            return !showsRevision && keys.featureLevel() >= FeatureLevel.THIRD;
         }
 
         private void await() {

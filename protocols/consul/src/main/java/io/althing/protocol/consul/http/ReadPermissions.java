@@ -41,6 +41,11 @@ public final class ReadPermissions {
         return isInTeam() && !allows(name) && authorizer.checkWrite(caller, KeyRange.single(name)) != null;
     }
 
+    /// Returns whether the caller may read all names with this prefix.
+    public boolean allowsAllOf(Bytes prefix) {
+        return authorizer.checkRead(caller, KeyRange.prefix(prefix)) == null;
+    }
+
     /// Returns whether the caller may read at least one name with this prefix.
     public boolean allowsPartOf(Bytes prefix) {
         return authorizer.checkReadPartOf(caller, KeyRange.prefix(prefix)) == null;

@@ -50,7 +50,8 @@ final class KvReads {
                         return new ConsulView(keys).revisionOfKey(key);
                     },
                     keys -> entry(call, new ConsulView(keys)));
-            call.answer(new KeyScope(false, key), query);
+            // Some clients use this index as the key's ModifyIndex.
+            call.answer(new KeyScope(false, key), query.showingRevisionIf(_ -> true));
         }
     }
 
@@ -81,7 +82,10 @@ final class KvReads {
                         return permissions.mark(list.end());
                     }
                 });
-        call.answer(new KeyScope(true, prefix), query);
+        call.answer(
+                new KeyScope(true, prefix),
+                query.showingRevisionIf(permissions ->
+                        !permissions.isInTeam() || permissions.allowsAllOf(ConsulView.nameOfKey(prefix))));
     }
 
     private static ApiResponse entry(ApiCall call, ConsulView view) {

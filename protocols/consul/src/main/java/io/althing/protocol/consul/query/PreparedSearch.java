@@ -30,12 +30,14 @@ public final class PreparedSearch {
     public record Result(RegistryLocation registry, int failovers, List<Registered<ServiceInstance>> instances) {}
 
     /// Finds a query by its id or name, and fills in its template. Returns null if there is none.
-    public static @Nullable PreparedQuery find(StoreView store, String idOrName) {
+    ///
+    /// @param isVisible tests whether the caller may find a query by its name
+    public static @Nullable PreparedQuery find(StoreView store, String idOrName, Predicate<PreparedQuery> isVisible) {
         var view = new ConsulView(store.keys(ConsulModule.NUMBER));
         var id = ConsulCommands.id(idOrName);
         var query = id == null ? null : view.query(id);
         if (query == null) {
-            query = view.queryFor(idOrName);
+            query = view.queryFor(idOrName, isVisible);
         }
         return query == null
                 ? null

@@ -71,9 +71,10 @@ final class QueryExecution {
 
     private static PreparedQuery find(ApiCall call, StoreView store) {
         QueryRoutes.checkLength(call.part(0));
-        var query = PreparedSearch.find(store, call.part(0));
+        boolean isInTeam = call.permissions().isInTeam();
+        var query = PreparedSearch.find(store, call.part(0), each -> !isInTeam || QueryRoutes.mayRead(call, each));
         if (query == null
-                || store.authorizer().isInTeam(call.caller())
+                || isInTeam
                         && store.auth().teams().isForeignId(call.caller(), query.name())
                         && !QueryRoutes.mayRead(call, query)) {
             throw QueryRoutes.notFound();

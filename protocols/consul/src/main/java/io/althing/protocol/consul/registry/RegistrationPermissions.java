@@ -13,6 +13,7 @@ import io.althing.protocol.consul.http.ApiException;
 import io.althing.store.data.Bytes;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /// Checks the extra permissions that some registrations need. These are the [RegistrationRules],
@@ -70,12 +71,28 @@ public final class RegistrationPermissions {
         });
     }
 
-    /// Refuses a request that refers to a node or check of another team, whether or not that
+    /// Passes to `next` the node whose agent has forwarded a team's request, or an empty string if
+    /// there is none. Any client can claim to be an agent, so the agent's token must allow writing
+    /// that node.
+    public static void findAgentNode(ApiCall call, Consumer<String> next) {
+        String node = call.otherAgent();
+        if (node.isEmpty() || !call.permissions().isInTeam()) {
+            next.accept("");
+        } else {
+            call.findAgent(agent -> next.accept(call.mayWrite(agent, RegistryView.nodeName(node)) ? node : ""));
+        }
+    }
+
+    /// Refuses a team's request that refers to a node or check of somebody else, whether or not that
     /// exists.
-    public static void refuseOtherTeams(ApiCall call, RegistryView view, String node, List<String> checks) {
+    ///
+    /// @param agentNode the result of [#findAgentNode]
+    public static void refuseForeign(
+            ApiCall call, RegistryView view, String node, String agentNode, List<String> checks) {
         var teams = call.member().store().auth().teams();
-        if (RegistrationRules.isOfOtherTeam(teams, call.caller(), view, node, checks)
-                && !call.permissions().allows(RegistryView.nodeName(node))) {
+        var permissions = call.permissions();
+        if (RegistrationRules.mayBeForeign(
+                teams, call.caller(), key -> !permissions.hides(key), view, node, node.equals(agentNode), checks)) {
             throw ApiException.permissionDenied();
         }
     }

@@ -69,7 +69,8 @@ public final class RegistryReader {
                 keys -> {
                     var reader = new RegistryReader(call, registry.view(keys));
                     return reader.permissions.mark(call.json(read.apply(reader)));
-                }));
+                },
+                scope.showsRevision()));
     }
 
     public RegistryView view() {

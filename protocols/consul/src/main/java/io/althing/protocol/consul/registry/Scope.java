@@ -3,16 +3,29 @@ package io.althing.protocol.consul.registry;
 import io.althing.feature.registry.state.InstanceChange;
 import io.althing.feature.registry.state.RegistryView;
 import io.althing.protocol.consul.http.ApiCall;
+import io.althing.protocol.consul.http.BlockingQuery;
+import io.althing.protocol.consul.http.ReadPermissions;
 import io.althing.store.data.KeyRange;
+import io.althing.store.module.AsciiCase;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /// The part of the registry that the result of a blocking query depends on.
 ///
 /// @param range returns the keys to watch. One of them changes whenever that part changes
 /// @param revision returns the revision at which that part last changed
-public record Scope(Function<RegistryView, KeyRange> range, ToLongFunction<RegistryView> revision) {
+/// @param showsRevision see [BlockingQuery#showsRevision()]
+public record Scope(
+        Function<RegistryView, KeyRange> range,
+        ToLongFunction<RegistryView> revision,
+        Predicate<ReadPermissions> showsRevision) {
+
+    private Scope(Function<RegistryView, KeyRange> range, ToLongFunction<RegistryView> revision) {
+        this(range, revision, permissions -> !permissions.isInTeam());
+    }
+
     public static final Scope NODES = new Scope(_ -> RegistryView.changesOfNodes(), RegistryView::revisionOfNodes);
     public static final Scope SERVICES =
             new Scope(_ -> RegistryView.changesOfServices(), RegistryView::revisionOfServices);
@@ -57,7 +70,10 @@ public record Scope(Function<RegistryView, KeyRange> range, ToLongFunction<Regis
                     String node = view.spellingOfNode(name);
                     return view.node(node) == null ? RegistryView.changesOfNodes() : RegistryView.changesOfNode(node);
                 },
-                view -> view.revisionOfNode(view.spellingOfNode(name)));
+                view -> view.revisionOfNode(view.spellingOfNode(name)),
+                // Whoever may write the node in any spelling may also write it in lower case.
+                permissions ->
+                        !permissions.isInTeam() && permissions.allows(RegistryView.nodeName(AsciiCase.lower(name))));
     }
 
     private static long revisionOfInstances(RegistryView view) {

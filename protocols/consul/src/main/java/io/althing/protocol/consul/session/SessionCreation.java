@@ -53,7 +53,9 @@ final class SessionCreation {
         }
         var body = call.parsedBody();
         var fields = BodySchema.SESSION.read(body == null ? JsonTrees.object() : body, "");
-        call.lookUp(() -> session(call, fields), session -> create(call, session));
+        RegistrationPermissions.findAgentNode(
+                call,
+                agentNode -> call.lookUp(() -> session(call, fields, agentNode), session -> create(call, session)));
     }
 
     private static void create(ApiCall call, ConsulSession session) {
@@ -69,7 +71,7 @@ final class SessionCreation {
         });
     }
 
-    private static ConsulSession session(ApiCall call, JsonFields fields) {
+    private static ConsulSession session(ApiCall call, JsonFields fields, String agentNode) {
         var member = call.member();
         List<String> checks = new ArrayList<>(fields.texts("NodeChecks"));
         // "Checks" is the old name of "NodeChecks", from before Consul had service checks in sessions.
@@ -82,10 +84,11 @@ final class SessionCreation {
                 .toList();
         var registry = new RegistryView(member.store().keys(RegistryModule.NUMBER));
         String node = fields.text("Node").isEmpty() ? call.agentNode() : registry.spellingOfNode(fields.text("Node"));
-        RegistrationPermissions.refuseOtherTeams(
+        RegistrationPermissions.refuseForeign(
                 call,
                 registry,
                 node,
+                agentNode,
                 Stream.concat(checks.stream(), serviceChecks.stream()).toList());
         UnaryOperator<String> spelling =
                 check -> registry.spelling(new CheckId(node, check)).name();

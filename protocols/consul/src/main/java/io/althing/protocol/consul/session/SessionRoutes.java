@@ -12,6 +12,8 @@ import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.ApiRoute;
 import io.althing.protocol.consul.http.BlockingQuery;
 import io.althing.protocol.consul.kv.ConsulCommands;
+import io.althing.store.auth.LeaseOwner;
+import io.althing.store.auth.Team;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -116,6 +118,17 @@ public final class SessionRoutes {
                         .toList());
     }
 
+    /// Returns whether the caller's team has created a session, and the caller may see it. A team
+    /// cannot have the read permission for a node that it shares with others, such as a member's. So
+    /// the team's sessions there count like those on its own nodes.
+    private static boolean isOfOwnTeam(ApiCall call, ConsulSession session) {
+        var store = call.member().store();
+        var owner = LeaseOwner.decode(store.ownerOf(session.lease()));
+        return owner.team() instanceof Team team
+                && (owner.is(store.auth(), call.caller())
+                        || call.permissions().allowsAllOf(ConsulView.nameOfSession(team.name() + "-")));
+    }
+
     private static void answer(ApiCall call, Function<ConsulView, List<Versioned<ConsulSession>>> read) {
         call.answer(new BlockingQuery(
                 ConsulModule.MACHINE,
@@ -126,7 +139,8 @@ public final class SessionRoutes {
                     var list = JsonTrees.array();
                     for (Versioned<ConsulSession> session : read.apply(new ConsulView(keys))) {
                         if (permissions.allows(
-                                ConsulView.nameOfSession(session.value().node()))) {
+                                        ConsulView.nameOfSession(session.value().node()))
+                                || isOfOwnTeam(call, session.value())) {
                             list.add(SessionJson.of(session));
                         }
                     }

@@ -43,6 +43,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -155,16 +156,26 @@ public final class DatacentersService extends DatacentersGrpc.DatacentersImplBas
             UnaryOperator<ReadRegistryResponse> timed = response -> response.toBuilder()
                     .setWaitedMillis(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNanos))
                     .build();
+            boolean isInTeam = registry.teams().ofCaller(caller) != null;
+            var withoutNews = new AtomicReference<>(unchanged);
             // Read linearizably again: a member that is cut off must not confirm an old state as current.
             call.setTimeout(
                     Math.clamp(waitMillis, 1, WAIT_MILLIS_MAX),
-                    () -> Background.logFailure(
-                            registry.read(caller, ReadPermission.ANY_USER, _ -> timed.apply(unchanged))
-                                    .whenComplete(this::respond)));
+                    () -> Background.logFailure(registry.read(
+                                    caller,
+                                    ReadPermission.ANY_USER,
+                                    _ -> timed.apply(Objects.requireNonNull(withoutNews.get())))
+                            .whenComplete(this::respond)));
             var listener = new ChangeFeed.Listener() {
                 @Override
                 public void changed(List<KeyEvent> events) {
-                    call.onNext(timed.apply(registry.readNow(keys -> changes(keys, unchanged, events))));
+                    ReadRegistryResponse next = registry.readNow(keys -> changes(keys, unchanged, events));
+                    if (isInTeam && !next.getIsList() && next.getOperations().equals(unchanged.getOperations())) {
+                        // An early response without operations would tell a team when others change their services.
+                        withoutNews.set(next);
+                    } else {
+                        call.onNext(timed.apply(next));
+                    }
                 }
 
                 @Override
