@@ -9,6 +9,7 @@ enum Client {
     VICTIM("hiddenapp"),
     // These users exist only in a [TeamRun].
     BANK("bank-hiddenapp"),
+    WITHOUT_TEAM("shopbank-hiddenapp"),
     SHOP_WRITER("shop-hiddenapp"),
     SHOP_ADMIN("shop-admin");
 
@@ -30,7 +31,11 @@ enum Client {
         };
     }
 
-    boolean isInTeam() {
-        return role().contains(":");
+    boolean isOfTeamRun() {
+        return role().contains(":") || this == WITHOUT_TEAM;
+    }
+
+    boolean isOfShop() {
+        return this == SHOP_WRITER || this == SHOP_ADMIN;
     }
 }

@@ -106,9 +106,10 @@ final class ComparedText {
         }
         if (request.matches("GET /nacos/\\S+/listener\\?.*") && reply.isOk()) {
             // Members report their listeners some seconds later. None may be in the other team's namespace.
-            return "foreign: " + text.contains(sent.client() == Client.BANK ? "+shop\"" : "+bank\"");
+            return "foreign: " + text.contains(sent.client().isOfShop() ? "bank\"" : "+shop\"");
         }
-        if (request.startsWith("Stacks/") && !text.contains(sent.client() == Client.BANK ? "shop" : "bank")) {
+        if (request.startsWith("Stacks/")
+                && !text.matches(sent.client().isOfShop() ? "(?s).*bank.*" : "(?s).*shop\\b.*")) {
             // A team's own clients lose their places in the queue of a lock after 5 s.
             text = text.replaceAll(",\"waiting\":\\d+|,\"waiters\":\\[[^\\]]*]", "");
         }

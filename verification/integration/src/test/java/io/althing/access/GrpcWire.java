@@ -97,7 +97,7 @@ final class GrpcWire implements Wire, AutoCloseable {
             return open(request, client).next();
         }
         try (Call call = open(request, client)) {
-            if ((client == Client.VICTIM || client.isInTeam())
+            if ((client == Client.VICTIM || client.isOfTeamRun())
                     && SILENT.stream().anyMatch(request::startsWith)) {
                 Reply reply = call.replies.poll(300, TimeUnit.MILLISECONDS);
                 return reply == null ? new Reply(true, "") : reply;

@@ -4,6 +4,7 @@ import static io.althing.access.TeamRun.Activity.BANK;
 import static io.althing.access.TeamRun.Activity.BANK_MIXES;
 import static io.althing.access.TeamRun.Activity.EXCEED;
 import static io.althing.access.TeamRun.Activity.FLOOD;
+import static io.althing.access.TeamRun.Activity.NEAR_NAMES;
 import static io.althing.access.TeamRun.Activity.SHOP;
 import static io.althing.access.TeamRun.Activity.SWAPPED;
 import static io.althing.access.TeamRun.Activity.WITHOUT_BANK;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Searches for a way in which one team can affect or observe another. The teams `bank` and `shop`
@@ -41,10 +43,16 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// - `shop` gets the same responses whether or not the team `bank` exists.
 /// - The export, deletion and restore of `shop` leave the rows of `bank` equal.
 ///
+/// Root and a user without a team can take the place of `bank`: see [Victim]. The names that `shop`
+/// tries include [NearNames]. A [WaitingTeam] checks that the victim wakes no blocking call.
+///
 /// The long script is `access-matrix.txt`, which has every route. The short one is
 /// `team-names.txt`.
 @Timeout(1_800)
 class NonInterferenceTest {
+    private static final Pattern ID_OF_SHOP = Pattern.compile("\\$shop_");
+    private static final Pattern ID_OF_VICTIM = Pattern.compile("\\$(?!shop_)[a-z0-9]+_");
+
     private final Set<String> faults = new LinkedHashSet<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private @TempDir Path folder;
@@ -52,19 +60,71 @@ class NonInterferenceTest {
     @AfterEach
     void reportAllFaults() {
         threads.close();
+        faults.forEach(System.out::println);
         assertThat(faults.size()).as(String.join("\n", faults)).isZero();
     }
 
     @Test
     @Tag("extended")
     void derivedNamesAndChosenIdsHaveOneOwner() throws IOException {
-        search(TeamRequest.read("team-names.txt"));
+        search(TeamRequest.read("team-names.txt"), Victim.TEAM, SHOP);
+    }
+
+    @Test
+    @Tag("extended")
+    void aTeamFindsNoNameOrIdOfRoot() throws IOException {
+        search(TeamRequest.read("team-names.txt"), Victim.ROOT, SHOP);
+    }
+
+    @Test
+    @Tag("extended")
+    void noBlockingCallOfATeamNoticesAnotherTeam() throws Exception {
+        noBlockingCallOfATeamNoticesTheVictim(Victim.TEAM);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"USER_WITHOUT_TEAM", "ROOT"})
+    @Tag("thorough")
+    void noBlockingCallOfATeamNoticesTheVictim(Victim victim) throws Exception {
+        faults.addAll(TeamRun.ofWaitingTeam(TeamRequest.read("team-waits.txt"), folder, victim).faults);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"TEAM", "USER_WITHOUT_TEAM", "ROOT"})
+    @Tag("thorough")
+    void noNearNameReachesADerivedNameOrChosenId(Victim victim) throws IOException {
+        search(TeamRequest.read("team-names.txt"), victim, NEAR_NAMES);
+    }
+
+    @Test
+    @Tag("thorough")
+    void noRouteLetsATeamAffectOrObserveRoot() throws IOException {
+        search(allRoutes(), Victim.ROOT, SHOP);
+    }
+
+    @Test
+    @Tag("thorough")
+    void noRouteLetsATeamAffectOrObserveAUserWithoutATeam() throws IOException {
+        search(allRoutes(), Victim.USER_WITHOUT_TEAM, SHOP);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ROOT_UNDER_SESSION", "ROOT_UNDER_AGENT"})
+    @Tag("thorough")
+    void thePermissionsThatAllTeamsHaveReachNoKeysOfRoot(Victim victim) throws IOException {
+        var ofKeys = Pattern.compile("(KV|Lease|Watch)/|Counters/(Change|Get)");
+        search(
+                allRoutes().stream()
+                        .filter(line -> ofKeys.matcher(line.template()).lookingAt())
+                        .toList(),
+                victim,
+                SHOP);
     }
 
     @Test
     @Tag("thorough")
     void noRouteLetsOneTeamAffectOrObserveAnother() throws IOException {
-        search(allRoutes());
+        search(allRoutes(), Victim.TEAM, NEAR_NAMES);
     }
 
     @Test
@@ -131,30 +191,45 @@ class NonInterferenceTest {
     }
 
     /// Returns the requests of the matrix, with a restore of `shop` after every 200, because
-    /// later requests delete much of the data.
+    /// later requests delete much of the data. `-Dalthing.protocols=REGEX` selects some protocols.
     private static List<TeamRequest> allRoutes() throws IOException {
         List<TeamRequest> script = TeamRequest.read("access-matrix.txt");
+        var selected = Pattern.compile(System.getProperty("althing.protocols", ".*"));
+        script.removeIf(line -> !selected.matcher(line.protocol()).matches());
         for (int i = script.size(); i > 0; i -= 200) {
             script.add(i, new TeamRequest("restore", "shop", "", null, null, null));
         }
         return script;
     }
 
-    private void search(List<TeamRequest> script) throws IOException {
-        var bank = start(script, BANK);
-        var shop = start(script, SHOP, WITHOUT_BANK);
-        var both = start(script, BANK, SHOP);
-        checkThatScriptWorks(bank.join());
+    /// @param mixes `NEAR_NAMES`, or `SHOP` for only the usual mixes
+    private void search(List<TeamRequest> lines, Victim victim, TeamRun.Activity mixes) throws IOException {
+        // Root would succeed with the requests that administer or delete all data.
+        var notForTeams = notForTeams();
+        List<TeamRequest> script = lines.stream()
+                .filter(line -> !victim.isRoot()
+                        || !notForTeams.matcher(line.template()).lookingAt())
+                .toList();
+        var bank = start(script, victim, BANK);
+        var shop = start(script, victim, SHOP, mixes, WITHOUT_BANK);
+        var both = start(script, victim, BANK, SHOP, mixes);
+        if (victim == Victim.TEAM) {
+            checkThatScriptWorks(bank.join());
+        }
         compare("bank", bank.join(), both.join());
         compare("shop", shop.join(), both.join());
     }
 
-    /// Runs go on at the same time, because each mostly waits for a response.
     private CompletableFuture<TeamRun> start(List<TeamRequest> script, TeamRun.Activity... activities) {
+        return start(script, Victim.TEAM, activities);
+    }
+
+    /// Runs go on at the same time, because each mostly waits for a response.
+    private CompletableFuture<TeamRun> start(List<TeamRequest> script, Victim victim, TeamRun.Activity... activities) {
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {
-                        return TeamRun.of(script, folder, Set.of(activities));
+                        return TeamRun.of(script, folder, victim, Set.copyOf(List.of(activities)));
                     } catch (IOException e) {
                         throw new UncheckedIOException(e);
                     }
@@ -162,9 +237,13 @@ class NonInterferenceTest {
                 threads);
     }
 
+    private static Pattern notForTeams() throws IOException {
+        return Pattern.compile(String.join("|", AccessMatrixTest.lines("not-for-teams.txt")));
+    }
+
     /// A request that is refused in all runs proves little, so each one must be listed.
     private void checkThatScriptWorks(TeamRun alone) throws IOException {
-        var listed = Pattern.compile(String.join("|", AccessMatrixTest.lines("not-for-teams.txt")));
+        var listed = notForTeams();
         alone.replies.forEach((sent, reply) -> {
             String expected = sent.line().expected();
             boolean works = expected == null ? reply.isOk() : reply.text().contains(expected);
@@ -181,9 +260,16 @@ class NonInterferenceTest {
         Set<TeamRequest> reported = new HashSet<>();
         alone.replies.forEach((sent, reply) -> {
             // The test reveals the ids that the cluster has issued to the other team. Any refusal of them is fine.
-            boolean isRefusedId = sent.request().contains(team.equals("bank") ? "$shop_" : "$bank_")
-                    && !both.replies.get(sent).isOk();
-            if (sent.client().user.startsWith(team) && !isRefusedId && !reply.equals(both.replies.get(sent))) {
+            boolean isShop = team.equals("shop");
+            boolean isRefusedId =
+                    (isShop ? ID_OF_VICTIM : ID_OF_SHOP).matcher(sent.request()).find()
+                            && !both.replies.get(sent).isOk();
+            boolean isListOfRoot =
+                    sent.client() == Client.VICTIM && sent.line().kind().equals("lists");
+            if (sent.client().isOfShop() == isShop
+                    && !isRefusedId
+                    && !isListOfRoot
+                    && !reply.equals(both.replies.get(sent))) {
                 String expected = ComparedText.of(sent, reply);
                 String actual = ComparedText.of(sent, both.replies.get(sent));
                 int at = Arrays.mismatch(expected.toCharArray(), actual.toCharArray());

@@ -53,7 +53,7 @@ record SeataWire(int port) implements Wire {
             write(
                     socket,
                     Frame.Type.REQUEST,
-                    new RegisterRMRequest((client.isInTeam() ? client : Client.VICTIM).user, "group"));
+                    new RegisterRMRequest((client.isOfTeamRun() ? client : Client.VICTIM).user, "group"));
             Reply registration = read(socket);
             AbstractMessage message = JSON.fromJson(request.split(" ", 2)[1], kind);
             if (request.contains("_RESULT ")) {

@@ -1,6 +1,10 @@
 package io.althing.access;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.JsonPrimitive;
 import java.io.IOException;
+import java.net.URLEncoder;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -109,12 +113,18 @@ record TeamRequest(String protocol, String template, String kind, String expecte
 
     /// Returns the requests in which a team uses the names and ids of the other team: in all slots,
     /// in all but one, and in one slot in several spellings.
-    Set<String> mixes(String team, String other) {
+    ///
+    /// @param hasNearNames whether to add the spellings of [NearNames]
+    Set<String> mixes(String team, String other, boolean hasNearNames) {
         Set<String> requests = new LinkedHashSet<>(List.of(of(other)));
         for (String chosen : mayWait() ? List.<String>of() : slots()) {
             requests.add(fill(slot -> valueOf(slot, slot.equals(chosen) ? team : other)));
             for (String spelling : spellings(chosen, team, other)) {
                 requests.add(fill(slot -> slot.equals(chosen) ? spelling : valueOf(slot, team)));
+            }
+            if (hasNearNames && !chosen.startsWith("$")) {
+                NearNames.of(protocol, valueOf(chosen, other), valueOf(chosen, team))
+                        .forEach(name -> requests.add(with(chosen, name, team)));
             }
         }
         // A revision is no id: it selects a state of the sender's own object.
@@ -133,6 +143,35 @@ record TeamRequest(String protocol, String template, String kind, String expecte
                 foreign.toUpperCase(Locale.ROOT),
                 slot.replaceFirst("TEAM.", "").replace("TEAM", "default"),
                 slot.contains("/") ? team + "/../" + foreign : valueOf(slot, team) + "." + other + ".svc");
+    }
+
+    /// Returns the request of a team with any text in one slot.
+    private String with(String chosen, String name, String team) {
+        return SLOT.matcher(template)
+                .replaceAll(slot -> Matcher.quoteReplacement(
+                        slot.group().equals(chosen)
+                                ? escaped(name, template.substring(0, slot.start()))
+                                : valueOf(slot.group(), team)));
+    }
+
+    /// Escapes a name for its place in a request, which the text before the name shows.
+    private static String escaped(String name, String before) {
+        if (before.matches("[A-Z]+ /\\S*") && Wires.HTTP.matcher(before).lookingAt()) {
+            return URLEncoder.encode(name, UTF_8).replace("+", "%20").replace("%2F", "/");
+        }
+        if (before.lastIndexOf('<') > before.lastIndexOf('>')) {
+            return name;
+        }
+        if (before.chars().filter(each -> each == '"').count() % 2 == 1) {
+            String quoted = new JsonPrimitive(name).toString();
+            return quoted.substring(1, quoted.length() - 1);
+        }
+        // The other wires separate their fields by spaces.
+        return name.replace(' ', '\t');
+    }
+
+    boolean hasSlots() {
+        return !slots().isEmpty();
     }
 
     /// Returns the request of a team with new names. The number decides which slots get them.

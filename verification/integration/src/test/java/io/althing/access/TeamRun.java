@@ -29,7 +29,8 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Runs a script on a new cluster with the teams `bank` and `shop`, and records the responses.
+/// Runs a script on a new cluster with the team `shop` and its [Victim], which is called `bank` here,
+/// and records the responses.
 final class TeamRun {
     private static final int FLOOD_REQUESTS_MAX = 300;
     private static final int FLOOD_BYTES = 8_000;
@@ -52,7 +53,9 @@ final class TeamRun {
         /// `shop` exceeds each limit of its team again and again.
         EXCEED,
         /// The team `bank` does not exist.
-        WITHOUT_BANK
+        WITHOUT_BANK,
+        /// The mixes of `shop` include [NearNames].
+        NEAR_NAMES
     }
 
     /// @param place the number of the request in the script, and whether it came before that of
@@ -63,6 +66,7 @@ final class TeamRun {
     final List<String> faults = new ArrayList<>();
     int limitsReached;
 
+    private final Victim victim;
     private final Set<Activity> activities;
     private final Map<String, String> variables = new HashMap<>();
     private final SecuredCluster cluster;
@@ -73,7 +77,8 @@ final class TeamRun {
     private boolean isFilling;
     private final OwnLimits ownLimits;
 
-    private TeamRun(Set<Activity> activities, SecuredCluster cluster, Wires wires, Path folder) {
+    private TeamRun(Victim victim, Set<Activity> activities, SecuredCluster cluster, Wires wires, Path folder) {
+        this.victim = victim;
         this.activities = activities;
         this.cluster = cluster;
         this.wires = wires;
@@ -84,10 +89,11 @@ final class TeamRun {
                 .as("root");
     }
 
-    static TeamRun of(List<TeamRequest> script, Path folder, Set<Activity> activities) throws IOException {
+    static TeamRun of(List<TeamRequest> script, Path folder, Victim victim, Set<Activity> activities)
+            throws IOException {
         try (var cluster = startCluster(List.of());
                 var wires = new Wires(cluster)) {
-            var run = new TeamRun(activities, cluster, wires, folder);
+            var run = new TeamRun(victim, activities, cluster, wires, folder);
             try (var _ = run.ownLimits) {
                 run.prepare(script);
                 for (int i = 0; i < script.size(); i++) {
@@ -103,11 +109,24 @@ final class TeamRun {
         try (var recursor = Congestion.startRecursor();
                 var cluster = startCluster(round.flags(recursor.getLocalPort()));
                 var wires = new Wires(cluster)) {
-            var run = new TeamRun(Set.of(Activity.BANK), cluster, wires, folder);
+            var run = new TeamRun(Victim.TEAM, Set.of(Activity.BANK), cluster, wires, folder);
             run.isFilling = true;
             run.prepare(script);
             try (var filler = new LimitFiller(run, script, cluster, hasShop)) {
                 round.steps().forEach(filler::run);
+            }
+            return run;
+        }
+    }
+
+    /// Runs the script of a [WaitingTeam].
+    static TeamRun ofWaitingTeam(List<TeamRequest> script, Path folder, Victim victim) throws Exception {
+        try (var cluster = startCluster(List.of());
+                var wires = new Wires(cluster)) {
+            var run = new TeamRun(victim, Set.of(), cluster, wires, folder);
+            run.prepare(script);
+            try (var team = new WaitingTeam(run, cluster, wires)) {
+                team.run(script, victim);
             }
             return run;
         }
@@ -122,14 +141,9 @@ final class TeamRun {
     private void prepare(List<TeamRequest> script) {
         ctl("shards add first 127.0.0.1:" + cluster.clientPort());
         ctl("shards move first --all");
-        for (String team : List.of("bank", "shop")) {
-            ctl("team add " + team);
-            ctl("role grant-permission " + team + ":admin readwrite shards/transactions");
-            ctl("role grant-permission " + team + ":writer readwrite shards/transactions");
-            // Spring Cloud Config always adds the values of this environment.
-            ctl("role grant-permission " + team + ":admin read --prefix config-environment/default/");
-            // A rate would make the responses depend on the speed of the machine.
-            limit(team, "'requests-per-second':0,'bytes-per-second':0");
+        addTeam("shop", Client.SHOP_WRITER, Client.SHOP_ADMIN);
+        addVictim();
+        for (String team : List.of(victim.word, "shop")) {
             script.forEach(line -> variables.put(team + "_" + line.variable(), "999999999"));
             variables.put(team + "_handle", "zzzzz-0-0-zzzzzzzz");
             variables.put(
@@ -137,13 +151,6 @@ final class TeamRun {
                     ""
                             + PhysicalOffset.of(team + "-hiddenclassic", new Position(0, 0))
                                     .value());
-        }
-        for (Client client : List.of(Client.BANK, Client.SHOP_WRITER, Client.SHOP_ADMIN)) {
-            ctl("user add " + client.user + ":" + Client.PASSWORD);
-            cluster.change(new AuthChange.GrantRole(client.user, client.role()));
-        }
-        if (activities.contains(Activity.WITHOUT_BANK)) {
-            cluster.change(new AuthChange.DeleteTeam("bank"));
         }
         // The member registers its node for the first client of Consul.
         send("consul", "GET /v1/agent/self", Client.VICTIM);
@@ -154,6 +161,51 @@ final class TeamRun {
         variables.put("later", Long.toString(later.toEpochMilli()));
         variables.put("timestamp", later.toString());
         variables.put("deadline", Long.toString(System.currentTimeMillis() + 170_000));
+    }
+
+    private void addTeam(String team, Client... users) {
+        ctl("team add " + team);
+        ctl("role grant-permission " + team + ":admin readwrite shards/transactions");
+        ctl("role grant-permission " + team + ":writer readwrite shards/transactions");
+        // Spring Cloud Config always adds the values of this environment.
+        ctl("role grant-permission " + team + ":admin read --prefix config-environment/default/");
+        // A rate would make the responses depend on the speed of the machine.
+        limit(team, "'requests-per-second':0,'bytes-per-second':0");
+        List.of(users).forEach(this::addUser);
+    }
+
+    private void addUser(Client client) {
+        ctl("user add " + client.user + ":" + Client.PASSWORD);
+        cluster.change(new AuthChange.GrantRole(client.user, client.role()));
+    }
+
+    private void addVictim() {
+        if (victim == Victim.TEAM) {
+            addTeam(victim.word, victim.client);
+            if (activities.contains(Activity.WITHOUT_BANK)) {
+                cluster.change(new AuthChange.DeleteTeam(victim.word));
+            }
+        } else if (victim == Victim.USER_WITHOUT_TEAM) {
+            addTeam(victim.word);
+            String role = victim.client.role();
+            cluster.change(new AuthChange.AddRole(role));
+            cluster.store()
+                    .auth()
+                    .role(victim.word + ":admin")
+                    .rangePermissions()
+                    .forEach(each -> cluster.change(new AuthChange.GrantPermission(role, each)));
+            cluster.change(new AuthChange.DeleteTeam(victim.word));
+            addUser(victim.client);
+            // Only a user of a team gets the names of its Kubernetes Services with its other names.
+            ctl("role grant-permission " + role + " read service/web." + victim.word + ".svc");
+            ctl("role grant-permission " + role + " readwrite task-workers");
+        } else if (!activities.contains(Activity.WITHOUT_BANK)) {
+            send(
+                    "kubernetes",
+                    "POST /api/v1/namespaces {\"metadata\":{\"name\":\"" + victim.word + "\"}}",
+                    Client.VICTIM);
+            asRoot("Znodes/Write {operations:[{create:{path:'/" + victim.word + "'}}]}");
+        }
     }
 
     void step(int number, TeamRequest line) throws IOException {
@@ -167,7 +219,7 @@ final class TeamRun {
         protocol = line.protocol();
         if (line.kind().equals("attack")) {
             if (activities.contains(Activity.SHOP)) {
-                record(number + "", line, Client.SHOP_ADMIN, line.of("bank"));
+                record(number + "", line, Client.SHOP_ADMIN, line.of(victim.word));
             }
             return;
         }
@@ -176,21 +228,22 @@ final class TeamRun {
         if (hasShop) {
             Client first = isSwapped ? Client.SHOP_ADMIN : Client.SHOP_WRITER;
             sendOwn(number + " before", line, first, "shop");
-            line.mixes("shop", "bank").forEach(each -> record(number + " before", line, first, each));
+            mixesOfShop(line).forEach(each -> record(number + " before", line, first, each));
         }
         boolean isLimited = activities.contains(Activity.FLOOD) && flood(number, line);
         if (activities.contains(Activity.EXCEED) && number % EXCEED_INTERVAL == 0) {
             ownLimits.exceed();
         }
-        if (activities.contains(Activity.BANK)) {
-            sendOwn(number + "", line, Client.BANK, "bank");
+        // A request of root without a name of its own would concern the data of shop too.
+        if (activities.contains(Activity.BANK) && (!victim.isRoot() || line.hasSlots() || line.variable() != null)) {
+            sendOwn(number + "", line, victim.client, victim.word);
         }
         if (activities.contains(Activity.BANK_MIXES)) {
-            line.mixes("bank", "shop").forEach(each -> record(number + "", line, Client.BANK, each));
+            line.mixes("bank", "shop", false).forEach(each -> record(number + "", line, Client.BANK, each));
         }
         if (hasShop) {
             Client last = isSwapped ? Client.SHOP_WRITER : Client.SHOP_ADMIN;
-            line.mixes("shop", "bank").forEach(each -> record(number + " after", line, last, each));
+            mixesOfShop(line).forEach(each -> record(number + " after", line, last, each));
             if (!line.mayWait()) {
                 record(number + " after", line, last, line.of("shop"));
             }
@@ -200,7 +253,11 @@ final class TeamRun {
         }
     }
 
-    private void sendOwn(String place, TeamRequest line, Client client, String team) {
+    private Set<String> mixesOfShop(TeamRequest line) {
+        return line.mixes("shop", victim.word, activities.contains(Activity.NEAR_NAMES));
+    }
+
+    Wire.Reply sendOwn(String place, TeamRequest line, Client client, String team) {
         String request = line.of(team);
         if (line.kind().equals("soon")) {
             // The test reports the last response if it lacks the text.
@@ -217,6 +274,7 @@ final class TeamRun {
                 variables.put(line.variable(), value.group(1));
             }
         }
+        return reply;
     }
 
     /// Returns whether the request creates something, so that `shop` has got low limits.
@@ -277,7 +335,7 @@ final class TeamRun {
 
     private Map<String, List<String>> rowsOf(String team) {
         Map<String, List<String>> rows = new TreeMap<>();
-        if (team.equals("bank") && activities.contains(Activity.WITHOUT_BANK)) {
+        if (team.equals("bank") && (victim != Victim.TEAM || activities.contains(Activity.WITHOUT_BANK))) {
             return rows;
         }
         String from = "";
@@ -319,7 +377,11 @@ final class TeamRun {
     }
 
     private Wire.Reply send(String protocol, String template, Client client) {
-        return send(wires, protocol, Wires.expand(template, variables), client);
+        return send(wires, protocol, expand(template), client);
+    }
+
+    String expand(String template) {
+        return Wires.expand(template, variables);
     }
 
     Wire.Reply send(Wires wires, String protocol, String request, Client client) {

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 
 /// The connections to all protocols of a cluster.
 final class Wires implements AutoCloseable {
-    private static final Pattern HTTP = Pattern.compile("(GET|PUT|POST|PATCH|DELETE|LOCK|UNLOCK) /");
+    static final Pattern HTTP = Pattern.compile("(GET|PUT|POST|PATCH|DELETE|LOCK|UNLOCK) /");
     private static final Pattern VARIABLE = Pattern.compile("\\$(\\w+)");
     private static final Pattern PLAIN_TEXT = Pattern.compile("<([^>]*)>");
 
