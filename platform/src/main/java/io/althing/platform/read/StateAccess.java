@@ -198,7 +198,7 @@ public final class StateAccess<O> {
         return readers.member.store().auth().teams();
     }
 
-    /// Returns whether a lease of another team must look to the caller as if it did not exist.
+    /// Returns whether a list for the caller must omit a lease, because it belongs to others.
     public boolean isLeaseUnlisted(Caller caller, long lease) {
         return readers.member.store().authorizer().isLeaseUnlisted(caller, lease);
     }
