@@ -196,7 +196,7 @@ public final class Authorizer {
             return isLeaseHidden(caller, leaseId);
         }
         return LeaseOwner.decode(leaseOwners.apply(leaseId)).team() instanceof Team team
-                && checkRead(caller, KeyRange.prefix(Bytes.utf8(team.name() + "/"))) != null
+                && checkRead(caller, PermissionSpace.KEYS, KeyRange.prefix(Bytes.utf8(team.name() + "/"))) != null
                 && (leaseKeys.apply(leaseId).isEmpty() || checkLeaseKeys(caller, leaseId) != null);
     }
 
