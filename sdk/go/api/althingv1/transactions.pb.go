@@ -2190,6 +2190,7 @@ type ResolveBranchRequest struct {
 	Id            string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
 	Branch        string                 `protobuf:"bytes,2,opt,name=branch,proto3" json:"branch,omitempty"`
 	Reason        string                 `protobuf:"bytes,3,opt,name=reason,proto3" json:"reason,omitempty"`
+	Undo          *bool                  `protobuf:"varint,4,opt,name=undo,proto3,oneof" json:"undo,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2243,6 +2244,13 @@ func (x *ResolveBranchRequest) GetReason() string {
 		return x.Reason
 	}
 	return ""
+}
+
+func (x *ResolveBranchRequest) GetUndo() bool {
+	if x != nil && x.Undo != nil {
+		return *x.Undo
+	}
+	return false
 }
 
 type EnterBarrierRequest struct {
@@ -2773,11 +2781,13 @@ const file_althing_v1_transactions_proto_rawDesc = "" +
 	"\tnext_page\x18\x02 \x01(\tR\bnextPage\"<\n" +
 	"\x12RetryBranchRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x16\n" +
-	"\x06branch\x18\x02 \x01(\tR\x06branch\"V\n" +
+	"\x06branch\x18\x02 \x01(\tR\x06branch\"x\n" +
 	"\x14ResolveBranchRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x16\n" +
 	"\x06branch\x18\x02 \x01(\tR\x06branch\x12\x16\n" +
-	"\x06reason\x18\x03 \x01(\tR\x06reason\"w\n" +
+	"\x06reason\x18\x03 \x01(\tR\x06reason\x12\x17\n" +
+	"\x04undo\x18\x04 \x01(\bH\x00R\x04undo\x88\x01\x01B\a\n" +
+	"\x05_undo\"w\n" +
 	"\x13EnterBarrierRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x16\n" +
 	"\x06branch\x18\x02 \x01(\tR\x06branch\x12\x16\n" +
@@ -3014,6 +3024,7 @@ func file_althing_v1_transactions_proto_init() {
 	}
 	file_althing_v1_transactions_proto_msgTypes[16].OneofWrappers = []any{}
 	file_althing_v1_transactions_proto_msgTypes[17].OneofWrappers = []any{}
+	file_althing_v1_transactions_proto_msgTypes[26].OneofWrappers = []any{}
 	file_althing_v1_transactions_proto_msgTypes[27].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{

@@ -121,9 +121,10 @@ export function TransactionView(props: { id: string; close: () => void }) {
 
   async function run(why: string): Promise<void> {
     if (action === null) return;
+    const undo = found?.summary.state === 'ROLLING_BACK';
     await (typeof action === 'string'
       ? api.transactions.decide({ id, commit: action === 'commit', reason: why, byHand: true })
-      : api.transactions.resolve({ id, branch: action.branch, reason: why }));
+      : api.transactions.resolve({ id, branch: action.branch, reason: why, undo }));
     await load(() => false);
   }
 

@@ -67,7 +67,11 @@ class TransactionsTest {
                         .run("tx", "resolve", "order-1", "pay", "--reason", "paid in cash")
                         .err())
                 .contains("use --yes");
-        ran("tx", "resolve", "order-1", "pay", "--reason", "paid in cash", "--yes");
+        assertThat(cliRunner
+                        .run("tx", "resolve", "order-1", "pay", "--work=undone", "--reason", "a mistake", "--yes")
+                        .err())
+                .contains("must be done, not undone");
+        ran("tx", "resolve", "order-1", "pay", "--work=done", "--reason", "paid in cash", "--yes");
         assertThat(ran("tx", "show", "order-1").out()).contains("committed", "resolved");
         ran("tx", "rollback", "order-2", "--reason", "the shop is closed", "--yes");
         assertThat(ran("tx", "show", "order-2").out()).contains("rolled-back, the shop is closed");

@@ -53,6 +53,8 @@ record TransactionsScenario(Recording log) {
         write(new ReportTry("tcc", "stock", true, "reserved"));
         write(new Decide("tcc", true, "paid"), report("tcc", "stock", CallOutcome.Kind.FAILED));
         write(new RetryNow("tcc", "stock"), new Resolve("tcc", "stock", "done by hand"));
+        write(begin("by hand", TransactionKind.SAGA, null, true, branch("first")));
+        write(new Decide("by hand", false, "stuck"), new Resolve("by hand", "first", "undone by hand", true));
 
         write(begin("undone", TransactionKind.TCC, null, false, branch("stock")));
         write(new EnterBarrier("undone", "stock", "try", false), new Decide("undone", false, "not paid"));

@@ -72,7 +72,8 @@ public final class TransactionAdmin {
     }
 
     /// Marks a branch as finished, so that the cluster stops calling it. First do the branch's work
-    /// at the participant by hand.
+    /// at the participant by hand. This finishes whichever call is pending, so for a saga, which can
+    /// begin to roll back at any moment, prefer [#resolve(String, String, boolean, String)].
     ///
     /// @param reason an explanation for the audit log; required
     /// @return the revision of the change
@@ -80,6 +81,23 @@ public final class TransactionAdmin {
         ResolveBranchRequest request = ResolveBranchRequest.newBuilder()
                 .setId(id)
                 .setBranch(branch)
+                .setReason(reason)
+                .build();
+        return rpc.idempotent(TransactionsGrpc.getResolveMethod(), request, changed -> changed.getRevision());
+    }
+
+    /// Marks the work of a branch as done or as undone by hand. If the branch waits for the
+    /// opposite, this fails with [io.althing.client.error.RefusedException]. The cluster checks that
+    /// from feature level 3 on.
+    ///
+    /// @param isUndo true if you have undone the work; false if you have done it
+    /// @param reason an explanation for the audit log; required
+    /// @return the revision of the change
+    public Answer<Long> resolve(String id, String branch, boolean isUndo, String reason) {
+        ResolveBranchRequest request = ResolveBranchRequest.newBuilder()
+                .setId(id)
+                .setBranch(branch)
+                .setUndo(isUndo)
                 .setReason(reason)
                 .build();
         return rpc.idempotent(TransactionsGrpc.getResolveMethod(), request, changed -> changed.getRevision());

@@ -85,6 +85,28 @@ class ModuleMutantsTest {
     }
 
     @Test
+    void theLedgerOfAnOperatedGroupNoticesEachBug() throws ReflectiveOperationException {
+        assertThat(unnoticed("group-", 10, OperatedGroupTest.class, "eachMessageHasOneDeliveryAtATimeAndOneStep"))
+                .isEmpty();
+    }
+
+    @Test
+    void theBookOfOrdersNoticesEachBugOfAReplay() throws ReflectiveOperationException {
+        assertThat(unnoticed("replay-", 1, StepRunTest.class, "noCommandOfAnOperatorDoublesAnEffect"))
+                .isEmpty();
+    }
+
+    @Test
+    void participantsNoticeEachBugOfWorkByHand() throws ReflectiveOperationException {
+        assertThat(unnoticed(
+                        "resolve-",
+                        2,
+                        TransactionWorkloadTest.class,
+                        "anOperatorWhoRepeatsCommandsLeavesNoWorkHalfDone"))
+                .isEmpty();
+    }
+
+    @Test
     void theModelOfRedisNoticesEachBug() throws ReflectiveOperationException {
         assertThat(unnoticed("redis-", 6, RedisWorkloadTest.class, "locksAndCountersDoWhatTheModelSays"))
                 .isEmpty();
@@ -137,7 +159,7 @@ class ModuleMutantsTest {
                 .isEqualTo(MUTANTS)
                 .allMatch(mutant -> mutant.name()
                         .matches("(actor|reference|configuration|transaction|messaging"
-                                + "|consul|healing|keys|kubernetes|redis|repetition"
+                                + "|consul|group|healing|keys|kubernetes|redis|repetition|replay|resolve"
                                 + "|sides|stack|standby|step|team)-.*"));
     }
 

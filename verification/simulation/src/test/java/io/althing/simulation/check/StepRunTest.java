@@ -19,6 +19,18 @@ class StepRunTest {
         assertThat(StepRun.run(seed)).containsKey("steps committed");
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = 1)
+    void noCommandOfAnOperatorDoublesAnEffect(long seed) {
+        assertThat(StepRun.runWithOperator(seed)).containsKeys("steps committed", "commands of the operator");
+    }
+
+    @Test
+    @Tag("thorough")
+    void noCommandOfAnOperatorDoublesAnEffectInManyRuns() {
+        LongStream.rangeClosed(2, 30).forEach(StepRun::runWithOperator);
+    }
+
     @Test
     @Tag("thorough")
     void theFaultsReachEachConditionInManyRuns() {

@@ -147,9 +147,23 @@ class TransactionWorkloadTest implements TransactionMembers, SimProcess.ExitHand
     @ParameterizedTest
     @ValueSource(longs = {1, 2})
     void allTransactionsEndAsTheyWereDecided(long seed) {
+        run(seed, false);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = 1)
+    void anOperatorWhoRepeatsCommandsLeavesNoWorkHalfDone(long seed) {
+        apply(new Command.RaiseFeatureLevel(FeatureLevel.NEWEST));
+        run(seed, true);
+    }
+
+    private void run(long seed, boolean hasOperator) {
         scheduler = new SimScheduler(new Randomness(seed), TraceListener.NONE);
         random = scheduler.randomness().of("requests", 0);
         var workload = new TransactionWorkload(scheduler, this, SECOND / 5);
+        if (hasOperator) {
+            workload.startOperator(this::reader);
+        }
         startMember(1, call -> workload.call(1, call));
         startMember(2, call -> workload.call(2, call));
         workload.start(CLIENTS);

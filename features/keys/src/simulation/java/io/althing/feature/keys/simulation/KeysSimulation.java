@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import java.util.function.LongFunction;
 import java.util.function.ToIntFunction;
 
-/// Adds the commands `keys` and `steps` to the simulator. They run the SDK's blocking code, so they
-/// have runs of their own, and the other runs leave the feature out.
+/// Adds the commands `keys`, `steps` and `operator` to the simulator. They run the SDK's blocking
+/// code, so they have runs of their own, and the other runs leave the feature out.
 
 public final class KeysSimulation implements FeatureSimulation {
     private static final int MISUSED = 2;
@@ -39,8 +39,12 @@ public final class KeysSimulation implements FeatureSimulation {
     @Override
     public Map<String, ToIntFunction<List<String>>> commands(PrintStream out) {
         return Map.of(
-                "keys", arguments -> run("keys", KeysSimulation::countKeys, arguments, out),
-                "steps", arguments -> run("steps", StepRun::run, arguments, out));
+                "keys",
+                arguments -> run("keys", KeysSimulation::countKeys, arguments, out),
+                "steps",
+                arguments -> run("steps", StepRun::run, arguments, out),
+                "operator",
+                arguments -> run("operator", StepRun::runWithOperator, arguments, out));
     }
 
     private static Map<String, Long> countKeys(long seed) {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.althing.api.v1.Claimant;
 import io.althing.api.v1.HeldResource;
 import io.althing.api.v1.Resource;
+import io.althing.api.v1.ResourceKind;
 import io.althing.api.v1.TopicMessage;
 import io.althing.client.error.ConflictException;
 import io.althing.client.error.RefusedException;
@@ -42,7 +43,6 @@ final class StepConsumer {
     private static final long EXPIRES_MILLIS = 1_000;
     private static final long PAUSE_NANOS = 4_000_000_000L;
     private static final long POLL_NANOS = 400_000_000L;
-    private static final String LOCK = "journal";
 
     private final StepNetwork network;
     private final MortalNetwork mortal;
@@ -50,10 +50,19 @@ final class StepConsumer {
     private final RandomGenerator random;
     private final OrderEffects book;
     private final NumberedClient client;
+    private final ResourceRequest guard;
     private long session;
     private @Nullable HeldResource lock;
 
-    StepConsumer(String name, StepNetwork network, SimCluster cluster, RandomGenerator random, OrderEffects book) {
+    /// @param guard the lock or semaphore that protects the journal
+    StepConsumer(
+            String name,
+            StepNetwork network,
+            SimCluster cluster,
+            RandomGenerator random,
+            OrderEffects book,
+            ResourceRequest guard) {
+        this.guard = guard;
         this.network = network;
         this.mortal = new MortalNetwork(network);
         this.cluster = cluster;
@@ -153,11 +162,12 @@ final class StepConsumer {
             session = random.nextLong(1, Long.MAX_VALUE);
             network.write(Command.GrantLease.ofSeconds(session, 6));
         }
+        boolean isSemaphore = guard.resourceType() == ResourceType.SEMAPHORE;
         var acquire = new CoordinationRequest.Acquire(
                 new OwnerId(session, "owner"),
                 network.randomId(),
-                List.of(new ResourceRequest(ResourceType.LOCK, Bytes.utf8(LOCK), ResourceRequest.ALL)),
-                new CoordinationRequest.AcquireOptions(false, false, 0, 1, 0),
+                List.of(guard),
+                new CoordinationRequest.AcquireOptions(false, false, 0, 1, isSemaphore ? 1 : 0),
                 Bytes.EMPTY);
         if (!(network.write(CoordinationModule.MACHINE.command(acquire))
                 instanceof CommandResult.ModuleResult(var _, var response))) {
@@ -170,7 +180,10 @@ final class StepConsumer {
         HeldResource before = lock;
         HeldResource now = HeldResource.newBuilder()
                 .setClaimant(Claimant.newBuilder().setSession(session).setOwner("owner"))
-                .setResource(Resource.newBuilder().setName(LOCK))
+                .setResource(Resource.newBuilder()
+                        .setName(OrderEffects.JOURNAL)
+                        .setKind(isSemaphore ? ResourceKind.SEMAPHORE : ResourceKind.LOCK)
+                        .setPermits(isSemaphore ? 1 : 0))
                 .setToken(granted.tokens().getFirst())
                 .build();
         lock = now;

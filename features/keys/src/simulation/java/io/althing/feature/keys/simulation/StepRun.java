@@ -2,6 +2,8 @@ package io.althing.feature.keys.simulation;
 
 import io.althing.client.keys.TransactOptions;
 import io.althing.client.kv.Keys;
+import io.althing.feature.coordination.state.ResourceRequest;
+import io.althing.feature.coordination.state.ResourceType;
 import io.althing.feature.messaging.MessagingFeature;
 import io.althing.feature.messaging.service.ConnectedConsumers;
 import io.althing.feature.messaging.service.ConnectedProducers;
@@ -31,6 +33,7 @@ import io.althing.simulation.script.ScheduledFault;
 import io.althing.simulation.script.SimFaultKind;
 import io.althing.simulation.script.SimulationScript;
 import io.althing.store.StoreView;
+import io.althing.store.data.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -60,8 +63,16 @@ public final class StepRun implements SimMember.Provider {
     private final OrderEffects book = new OrderEffects();
     private int working = 1 + CONSUMERS;
     private boolean isPublished;
+    private final boolean hasOperator;
 
-    private StepRun(long seed) {
+    /// The lock or semaphore that protects the journal.
+    private final ResourceRequest guard;
+
+    private StepRun(long seed, boolean hasOperator) {
+        this.hasOperator = hasOperator;
+        this.guard = hasOperator && seed % 2 == 1
+                ? new ResourceRequest(ResourceType.SEMAPHORE, Bytes.utf8(OrderEffects.JOURNAL), 1)
+                : new ResourceRequest(ResourceType.LOCK, Bytes.utf8(OrderEffects.JOURNAL), ResourceRequest.ALL);
         SimulationScript drawn = SimulationScript.draw(seed);
         // Lost disks, new members and wrong clocks are left to the other runs, whose checks know their rules.
         List<ScheduledFault> kept = drawn.scheduledFaults().stream()
@@ -82,7 +93,16 @@ public final class StepRun implements SimMember.Provider {
     ///
     /// @throws AssertionError if an order does not have exactly one effect of each kind
     public static SortedMap<String, Long> run(long seed) {
-        var run = new StepRun(seed);
+        return run(new StepRun(seed, false));
+    }
+
+    /// Works like [#run(long)], while a [StepOperator] issues and repeats commands. The group allows so few
+    /// attempts that orders become dead letters.
+    public static SortedMap<String, Long> runWithOperator(long seed) {
+        return run(new StepRun(seed, true));
+    }
+
+    private static SortedMap<String, Long> run(StepRun run) {
         run.cluster.addProvider(run);
         run.cluster.members().forEach(run.cluster::start);
         run.faults.start();
@@ -118,12 +138,17 @@ public final class StepRun implements SimMember.Provider {
         var setUp = new ArrayList<MessagingOperation>();
         OrderEffects.TOPICS.forEach(
                 name -> setUp.add(new MessagingOperation.SaveTopic(Topic.of(name, TopicType.ANY), false)));
-        setUp.add(new MessagingOperation.SaveGroup(new ConsumerGroup(OrderEffects.GROUP, false, 1_000, 1, 1), false));
+        setUp.add(new MessagingOperation.SaveGroup(
+                new ConsumerGroup(OrderEffects.GROUP, false, hasOperator ? 1 : 1_000, 1, 1), false));
         while (network.write(MessagingModule.MACHINE.command(new MessagingRequest(setUp, null))) == null) {
             network.pause(SECOND);
         }
         scheduler.start(this::publish);
         IntStream.range(0, CONSUMERS).forEach(number -> scheduler.start(() -> consume(number)));
+        if (hasOperator) {
+            working++;
+            scheduler.start(this::operate);
+        }
         while (working > 0 || !isDone() || !haveSameState()) {
             scheduler.pause(SECOND);
         }
@@ -150,8 +175,16 @@ public final class StepRun implements SimMember.Provider {
         working--;
     }
 
+    private void operate() {
+        var operator = new StepOperator(network, cluster, random, book, guard);
+        while (!isDone()) {
+            operator.act();
+        }
+        working--;
+    }
+
     private void consume(int number) {
-        var consumer = new StepConsumer("consumer " + number, network, cluster, random, book);
+        var consumer = new StepConsumer("consumer " + number, network, cluster, random, book, guard);
         while (!isDone()) {
             consumer.poll(number % 2 == 0);
         }
@@ -174,6 +207,7 @@ public final class StepRun implements SimMember.Provider {
         var left = new ArrayList<String>();
         if (group == null
                 || messages.queue("orders", 0).nextOffset() < OrderEffects.ORDERS
+                || messages.deadLetters(OrderEffects.GROUP) > 0
                 || group.waiting() + group.delivered() + group.retries() > 0) {
             left.add("orders in " + group);
         }

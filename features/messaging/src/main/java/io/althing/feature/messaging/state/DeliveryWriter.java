@@ -40,6 +40,9 @@ final class DeliveryWriter {
     @Limit(of = "retries and blocked messages of a group that is moved back to an offset", per = Limit.Per.REQUEST)
     private static final int REWOUND_MAX = 50_000;
 
+    /// How long a message waits for its next try if it cannot become a dead letter yet.
+    private static final long PURGE_WAIT_MILLIS = 1_000;
+
     private final Workspace keys;
     private final Dispatcher dispatcher;
     private final FailureWriter failures;
@@ -81,8 +84,7 @@ final class DeliveryWriter {
         return position.queue() == Position.DEAD_LETTERS
                 && dispatcher.replays.isTracked()
                 && !dispatcher.replays.isUnderWay(position.offset())
-                && !reader.hasMessage(FailedMessage.Key.ofDeadLetter(dispatcher.group.name(), position.offset())
-                        .message());
+                && !dispatcher.hasDeadLetter(position.offset());
     }
 
     private void acknowledge(Entry entry, boolean hasFailures) {
@@ -212,6 +214,10 @@ final class DeliveryWriter {
         var message = reader.message(dispatcher.topic.name(), dispatcher.group.name(), entry.position());
         // A replayed message is still in its dead-letter topic, so it is not added again.
         if (message != null && entry.position().queue() != Position.DEAD_LETTERS) {
+            if (failures.wouldDropDeadLetter()) {
+                dispatcher.retry(entry.uncounted(), keys.timeAfter(PURGE_WAIT_MILLIS));
+                return;
+            }
             failures.addDeadLetter(dispatcher.topic.name(), entry.position(), message.message(), report);
         } else {
             rejected(entry, report);
@@ -315,7 +321,7 @@ final class DeliveryWriter {
             throw Refusal.Kind.FAILED_PRECONDITION.because("the group " + dispatcher.group.name() + " has more than "
                     + REWOUND_MAX + " messages that wait for a retry: move it to a time instead of an offset");
         }
-        Predicate<Position> isReadAgain = each -> each.queue() == start.queue() && each.offset() >= start.offset();
+        Predicate<Position> isReadAgain = each -> isReadAgain(each, start);
         // The blocked messages go first, so that finishing the others does not release them.
         blocked.keys(keys, REWOUND_MAX).stream()
                 .filter(key -> isReadAgain.test(key.position()))
@@ -337,5 +343,15 @@ final class DeliveryWriter {
                 save(delivery);
             }
         }
+    }
+
+    private boolean isReadAgain(Position position, Position start) {
+        if (position.queue() != Position.DEAD_LETTERS) {
+            return position.queue() == start.queue() && position.offset() >= start.offset();
+        }
+        // If an operator has deleted a replayed dead letter, its original is no longer known, and can be any message.
+        return !dispatcher.hasDeadLetter(position.offset())
+                || dispatcher.replays.originalOf(position.offset()) instanceof Position original
+                        && isReadAgain(original, start);
     }
 }

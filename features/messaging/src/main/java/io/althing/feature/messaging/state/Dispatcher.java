@@ -10,7 +10,7 @@ import static io.althing.feature.messaging.state.entry.MessagingTables.WAITERS;
 import io.althing.feature.messaging.state.entry.Delays;
 import io.althing.feature.messaging.state.entry.Demand;
 import io.althing.feature.messaging.state.entry.DueTask;
-import io.althing.feature.messaging.state.entry.HeldDeliveries;
+import io.althing.feature.messaging.state.entry.FailedMessage;
 import io.althing.feature.messaging.state.entry.Isolation;
 import io.althing.feature.messaging.state.entry.MessagingTables.BlockedKey;
 import io.althing.feature.messaging.state.entry.MessagingTables.ConsumerKey;
@@ -19,6 +19,7 @@ import io.althing.feature.messaging.state.entry.MessagingTables.OrderKey;
 import io.althing.feature.messaging.state.entry.MessagingTables.Retry;
 import io.althing.feature.messaging.state.entry.MessagingTables.RetryKey;
 import io.althing.feature.messaging.state.entry.MessagingTables.SubscriptionKey;
+import io.althing.feature.messaging.state.entry.Offer;
 import io.althing.feature.messaging.state.entry.Replays;
 import io.althing.feature.messaging.state.entry.StoredDelivery;
 import io.althing.feature.messaging.state.entry.StoredDelivery.Entry;
@@ -76,6 +77,7 @@ final class Dispatcher {
     private final List<Long> next;
 
     private StoredSubscription subscription;
+    private boolean hasTakenIsolated;
     private int scanned;
     private long bytesLeft = BYTES_MAX;
 
@@ -99,6 +101,20 @@ final class Dispatcher {
     ///
     /// @return the number of messages examined, as a measure of the work done
     int serve() {
+        do {
+            hasTakenIsolated = false;
+            serveInOrder();
+        } while (hasEndedIsolation());
+        return scanned;
+    }
+
+    /// Returns whether the last isolated message was just taken. Consumers that got nothing because
+    /// of it can then be served again.
+    boolean hasEndedIsolation() {
+        return hasTakenIsolated && isolated().isEmpty(keys);
+    }
+
+    private void serveInOrder() {
         var waiters = WAITERS.where(topic.name(), group.name());
         for (var first = waiters.first(keys); first != null; first = waiters.first(keys)) {
             Offer offer = hasDoneEnough() ? null : offerTo(first);
@@ -107,35 +123,18 @@ final class Dispatcher {
                 waiters = waiters.after(first.key());
             } else if (offer == null || !serve(first, offer)) {
                 continueLater();
-                break;
+                if (offer != Offer.NOT_ISOLATED || isolated().isEmpty(keys)) {
+                    return;
+                }
+                // A later consumer may be able to take an isolated message.
+                waiters = waiters.after(first.key());
             }
         }
-        return scanned;
     }
 
-    /// What a consumer may get now; see [Isolation].
-    private enum Offer {
-        /// Any messages, whether isolated or not.
-        ALL,
-        /// One isolated message if one is due, and otherwise other messages.
-        ISOLATED_FIRST,
-        NOT_ISOLATED,
-        NOTHING
-    }
-
+    /// Below feature level 3, this does not load the request, so that it costs what it did before.
     private Offer offerTo(Row<ConsumerKey, Demand> waiter) {
-        return keys.featureLevel() >= FeatureLevel.THIRD ? offerTo(waiter.value()) : Offer.ALL;
-    }
-
-    private Offer offerTo(Demand demand) {
-        if (!demand.isolates()) {
-            return Offer.ALL;
-        }
-        var held = new HeldDeliveries(keys, demand.deliveryLease());
-        if (held.isEmpty()) {
-            return Offer.ISOLATED_FIRST;
-        }
-        return held.acceptsOthers(!isolated().isEmpty(keys)) ? Offer.NOT_ISOLATED : Offer.NOTHING;
+        return keys.featureLevel() >= FeatureLevel.THIRD ? Offer.to(waiter.value(), generation, keys) : Offer.ALL;
     }
 
     private Slice<RetryKey, Retry> isolated() {
@@ -208,7 +207,7 @@ final class Dispatcher {
     /// @param request the id of the consumer's request
     @Nullable
     Delivery take(long request, Demand demand) {
-        return take(request, demand, offerTo(demand));
+        return take(request, demand, Offer.to(demand, generation, keys));
     }
 
     private @Nullable Delivery take(long request, Demand demand, Offer offer) {
@@ -225,7 +224,7 @@ final class Dispatcher {
         if (taken.isEmpty()) {
             return null;
         }
-        var isolation = required != null ? required : isolationOf(taken, offer);
+        var isolation = required != null ? required : offer.isolationOf(taken);
         bytesLeft -= taken.bytes();
         long expiresMillis = Delays.end(keys, demand.expiresAfterMillis(), Delays.ANSWER_MAX);
         long id = request + demand.delivered();
@@ -239,13 +238,6 @@ final class Dispatcher {
             save.run();
         }
         return new Delivery(id, expiresMillis, taken.messages(), required != null);
-    }
-
-    private static @Nullable Isolation isolationOf(TakenMessages taken, Offer offer) {
-        if (offer == Offer.ALL) {
-            return null;
-        }
-        return offer == Offer.ISOLATED_FIRST && taken.entries().size() == 1 ? Isolation.ALONE : Isolation.SHARED;
     }
 
     void save(long id, StoredDelivery delivery, long lease) {
@@ -303,6 +295,7 @@ final class Dispatcher {
         }
         scanned++;
         RETRIES.delete(keys, key);
+        hasTakenIsolated |= key.dueMillis() == RetryKey.ISOLATED;
         if (message == null) {
             // The retention has deleted the message, so release the next message with its order key.
             finish(entry);
@@ -392,6 +385,10 @@ final class Dispatcher {
     /// @return whether it was scheduled
     boolean replay(StoredMessage deadLetter) {
         long offset = deadLetter.position().offset();
+        if (replays.isTracked() && !hasDeadLetter(offset)) {
+            // The topic of dead letters is being deleted.
+            return false;
+        }
         if (replays.originalOf(offset) instanceof Position original
                 && isAhead(original)
                 && filter.test(deadLetter.message())) {
@@ -400,6 +397,11 @@ final class Dispatcher {
         replays.started(offset);
         retry(new Entry(new Position(Position.DEAD_LETTERS, offset), 0, ""), 0);
         return true;
+    }
+
+    boolean hasDeadLetter(long offset) {
+        return reader.hasMessage(
+                FailedMessage.Key.ofDeadLetter(group.name(), offset).message());
     }
 
     /// Returns whether the group has yet to reach a position in the topic.

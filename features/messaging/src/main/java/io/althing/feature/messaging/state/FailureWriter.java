@@ -2,11 +2,13 @@ package io.althing.feature.messaging.state;
 
 import static io.althing.feature.messaging.state.entry.MessagingTables.BATCHES;
 import static io.althing.feature.messaging.state.entry.MessagingTables.FAILURES;
+import static io.althing.feature.messaging.state.entry.MessagingTables.TOPICS;
 
 import io.althing.feature.messaging.state.entry.FailedMessage;
 import io.althing.feature.messaging.state.entry.FailedMessage.State;
 import io.althing.feature.messaging.state.entry.MessagingTables.BatchKey;
 import io.althing.feature.messaging.state.entry.MessagingTables.MessageKey;
+import io.althing.feature.messaging.state.entry.MessagingTables.TopicEntry;
 import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.DeliveryFailure;
 import io.althing.feature.messaging.state.model.FailureReport;
@@ -84,6 +86,14 @@ final class FailureWriter {
         if (original != null && reader.hasMessage(original.message())) {
             FAILURES.put(keys, original, new FailedMessage(State.DEAD_LETTER, failure, copy.message()));
         }
+    }
+
+    /// Returns whether the group's dead-letter topic is being deleted, so that [#addDeadLetter] would
+    /// lose the message. Below feature level 3, this is not checked.
+    boolean wouldDropDeadLetter() {
+        return keys.featureLevel() >= FeatureLevel.THIRD
+                && TOPICS.get(keys, ConsumerGroup.deadLetters(group)) instanceof TopicEntry entry
+                && entry.isDeleted();
     }
 
     /// Returns whether any group has a failure in this topic. If not, acknowledgements need no

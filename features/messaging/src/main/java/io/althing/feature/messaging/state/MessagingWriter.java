@@ -354,6 +354,9 @@ final class MessagingWriter {
                 take.moreDeliveries(),
                 take.isNative());
         var delivery = dispatcher.take(id, demand);
+        if (dispatcher.hasEndedIsolation()) {
+            dispatcher.serve();
+        }
         if (delivery != null
                 && delivery.messages().size() <= SMALL_BACKLOG
                 && demand.after(delivery) instanceof Demand rest

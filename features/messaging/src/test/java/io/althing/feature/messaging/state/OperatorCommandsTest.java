@@ -97,6 +97,18 @@ class OperatorCommandsTest {
     }
 
     @Test
+    void aMessageThatFailsWhileDeadLettersAreBeingDeletedIsNotLost() {
+        fixture.raiseFeatureLevel();
+        addDeadLetter("old");
+        fixture.done(new MessagingOperation.DeleteTopic(ConsumerGroup.deadLetters(GROUP)));
+
+        addDeadLetter("new");
+        fixture.pass(1_000);
+
+        assertThat(fixture.drain()).containsExactly("new");
+    }
+
+    @Test
     void aMessageThatIsReadAgainReplacesItsDeadLetter() {
         fixture.raiseFeatureLevel();
         addDeadLetter("a");
@@ -108,13 +120,15 @@ class OperatorCommandsTest {
     }
 
     @Test
-    void aSeekSkipsAMessageWhoseDeadLetterIsBeingReplayed() {
+    void aSeekEndsTheReplayOfAMessageThatTheGroupWillReadAgain() {
         fixture.raiseFeatureLevel();
         addDeadLetter("a");
         replay();
+        var running = fixture.take(1);
 
         fixture.done(new SeekOffset(TOPIC, GROUP, 0, 0));
 
+        assertThat(fixture.refusal(commit(running))).isEqualTo(MessagingRefusal.HANDLE_EXPIRED);
         assertThat(fixture.drain()).containsExactly("a");
     }
 

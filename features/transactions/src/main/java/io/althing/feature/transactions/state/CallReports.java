@@ -8,8 +8,10 @@ import io.althing.feature.transactions.state.model.CallOutcome;
 import io.althing.feature.transactions.state.model.DueCall;
 import io.althing.feature.transactions.state.model.TransactionState;
 import io.althing.feature.transactions.state.model.TryState;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import io.althing.store.module.Workspace;
+import org.jspecify.annotations.Nullable;
 
 /// Applies the outcomes of calls to the transaction log, and executes the operator's commands to
 /// retry or resolve a call.
@@ -149,11 +151,21 @@ record CallReports(Workspace keys, TransactionLog log, BranchScheduler scheduler
         }
     }
 
-    void resolve(TransactionEntry transaction, BranchEntry branch, String user, String reason) {
-        if (branch.state == BranchState.RESOLVED && !isDue(transaction, branch)) {
+    /// @param isUndo see [TransactionOperation.Resolve]
+    void resolve(
+            TransactionEntry transaction, BranchEntry branch, String user, String reason, @Nullable Boolean isUndo) {
+        boolean wasResolved = branch.state == BranchState.RESOLVED;
+        if (wasResolved && (!isDue(transaction, branch) || Boolean.FALSE.equals(isUndo))) {
             return;
         }
         requireDue(transaction, branch);
+        if (isUndo == null && wasResolved && keys.featureLevel() >= FeatureLevel.THIRD) {
+            // This may be a repetition of the request that has finished the step.
+            throw TransactionRefusal.UNDO_PENDING.of(branch.name);
+        }
+        if (isUndo != null && isUndo != branch.isBackward()) {
+            throw (isUndo ? TransactionRefusal.NOT_ROLLING_BACK : TransactionRefusal.UNDO_PENDING).of(branch.name);
+        }
         branch.answer = "finished by hand" + (user.isEmpty() ? "" : " by " + user) + ": " + reason;
         scheduler.finish(transaction, branch, BranchState.RESOLVED);
         scheduler.proceed(transaction);

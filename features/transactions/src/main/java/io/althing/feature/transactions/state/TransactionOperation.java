@@ -176,7 +176,19 @@ public sealed interface TransactionOperation extends Validated {
     record RetryNow(String transaction, String branch) implements TransactionOperation {}
 
     /// Marks a branch as finished, because an operator has done its work by hand.
-    record Resolve(String transaction, String branch, String reason) implements TransactionOperation {
+    ///
+    /// @param isUndo whether the operator has undone the work, rather than done it; null for the
+    ///     call that is pending. A saga can begin to roll back at any moment, and the work of a step
+    ///     must then not count as its compensation
+    record Resolve(
+            String transaction,
+            String branch,
+            String reason,
+            @Since(3) @Nullable Boolean isUndo) implements TransactionOperation {
+        public Resolve(String transaction, String branch, String reason) {
+            this(transaction, branch, reason, null);
+        }
+
         @Override
         public void validate() {
             Names.check("transaction", transaction);

@@ -13,6 +13,10 @@ public enum TransactionRefusal implements Refusal.Reason {
     DECIDED("the transaction NAME was already decided, perhaps because it timed out:" + " read its state"),
     OVER("NAME is over: there is nothing left to do"),
     NOT_DUE("NAME has no call to make yet: the transaction is not decided, or other branches come first"),
+    UNDO_PENDING("the transaction is rolling back, so the work of branch NAME must now be undone: wait for its"
+            + " participant, or undo the work by hand and use `ctl tx resolve --work undone`"),
+    NOT_ROLLING_BACK("the transaction is committing, so the work of branch NAME must be done, not undone: wait for"
+            + " its participant, or do the work by hand and use `ctl tx resolve --work done`"),
     WRONG_ORDER(
             Kind.INVALID_ARGUMENT,
             "`after` names NAME, but no earlier step has that name: correct it, or add that step first"),

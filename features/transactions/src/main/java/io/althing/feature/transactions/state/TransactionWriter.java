@@ -93,9 +93,9 @@ final class TransactionWriter {
                 new DueTransactions(keys, log, scheduler)
                         .run(keepMillis, overMax == 0 ? TransactionsModule.OVER_MAX : overMax);
             case TransactionOperation.RetryNow(var id, var branch) -> reports.retryNow(log.transaction(id), branch);
-            case TransactionOperation.Resolve(var id, var branch, var reason) -> {
+            case TransactionOperation.Resolve(var id, var branch, var reason, var isUndo) -> {
                 var transaction = log.transaction(id);
-                reports.resolve(transaction, log.branch(transaction, branch), user, reason);
+                reports.resolve(transaction, log.branch(transaction, branch), user, reason, isUndo);
             }
             case TransactionOperation.EnterBarrier enter -> enterBarrier(enter);
         }

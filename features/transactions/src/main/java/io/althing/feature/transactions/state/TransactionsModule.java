@@ -118,7 +118,7 @@ public final class TransactionsModule extends TypedStateMachine<TransactionReque
         return switch (operation) {
             case TransactionOperation.RetryNow(var id, var branch) ->
                 new AuditAction("transaction.retry", subject(id, branch), "");
-            case TransactionOperation.Resolve(var id, var branch, var reason) ->
+            case TransactionOperation.Resolve(var id, var branch, var reason, var _) ->
                 new AuditAction("transaction.resolve", subject(id, branch), reason);
             case TransactionOperation.Decide(var id, var isCommit, var reason)
             when isByHand -> new AuditAction(isCommit ? "transaction.commit" : "transaction.rollback", id, reason);

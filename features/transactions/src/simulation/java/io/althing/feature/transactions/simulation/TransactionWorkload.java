@@ -10,7 +10,9 @@ import io.althing.simulation.check.Checks;
 import io.althing.simulation.cluster.SimScheduler;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// Runs the transactions of several simulated applications, and the calls to their participants.
 /// [SimParticipants] checks each call during a run, and [#check] checks the final state.
@@ -22,9 +24,14 @@ public final class TransactionWorkload {
     final SimParticipants participants;
     private final Applications applications;
     private final SimulatedCalls calls;
+    private final SimScheduler scheduler;
+    private final TransactionMembers members;
+    private @Nullable TransactionOperator operator;
 
     /// @param pauseNanosMax the longest pause between two transactions of one application
     public TransactionWorkload(SimScheduler simScheduler, TransactionMembers members, long pauseNanosMax) {
+        this.scheduler = simScheduler;
+        this.members = members;
         this.participants = new SimParticipants(simScheduler.randomness().of("participants", 0));
         this.applications = new Applications(simScheduler, members, participants, pauseNanosMax);
         this.calls = new SimulatedCalls(simScheduler, participants::execute);
@@ -39,6 +46,14 @@ public final class TransactionWorkload {
         }
     }
 
+    /// Starts an operator who ends transactions by hand. It needs feature level 3.
+    ///
+    /// @param log returns the transaction log as the operator sees it
+    public void startOperator(Supplier<TransactionReader> log) {
+        operator = new TransactionOperator(scheduler, members, participants, log);
+        operator.start();
+    }
+
     /// Carries a call of a member's coordinator to its participant.
     public CompletableFuture<CallOutcome> call(long member, DueCall call) {
         return calls.call(member, call);
@@ -49,6 +64,9 @@ public final class TransactionWorkload {
         applications.isClosed = true;
         participants.refusals = 0;
         calls.faults = 0;
+        if (operator != null) {
+            operator.isClosed = true;
+        }
     }
 
     public boolean isOver(TransactionReader reader) {

@@ -13,6 +13,8 @@ import io.althing.feature.transactions.state.model.RetryPolicy;
 import io.althing.feature.transactions.state.model.TransactionKind;
 import io.althing.feature.transactions.state.model.TransactionState;
 import io.althing.feature.transactions.state.model.TryState;
+import io.althing.store.cluster.FeatureLevel;
+import io.althing.store.command.Command;
 import io.althing.store.data.Bytes;
 import java.util.List;
 import java.util.Map;
@@ -172,6 +174,24 @@ class SagaTest {
         log.run();
         assertThat(log.calls).containsExactly("+b");
         assertThat(log.branchStates("t")).containsExactly(BranchState.RESOLVED, BranchState.DONE);
+    }
+
+    @Test
+    void workThatWasDoneByHandDoesNotCountAsItsCompensation() {
+        log.apply(new Command.RaiseFeatureLevel(FeatureLevel.NEWEST));
+        log.done(saga("t", spec("a"), spec("b"), spec("c")));
+        log.done(new TransactionOperation.Resolve("t", "a", "paid by phone", false));
+        log.done(new TransactionOperation.Decide("t", false, "cancelled"));
+
+        log.withoutEffect(new TransactionOperation.Resolve("t", "a", "paid by phone", false));
+        assertThat(log.refusal(new TransactionOperation.Resolve("t", "a", "paid by phone")))
+                .isEqualTo(TransactionRefusal.UNDO_PENDING);
+        assertThat(log.refusal(new TransactionOperation.Resolve("t", "b", "shipped by hand", false)))
+                .isEqualTo(TransactionRefusal.UNDO_PENDING);
+        log.done(new TransactionOperation.Resolve("t", "b", "returned by hand", true));
+
+        log.run();
+        assertThat(log.calls).containsExactlyInAnyOrder("-a", "-c");
     }
 
     @Test

@@ -48,6 +48,7 @@ import io.althing.platform.metrics.MetricsSource;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.read.Consistency;
 import io.althing.store.auth.Caller;
+import io.althing.store.cluster.FeatureLevel;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
@@ -151,9 +152,14 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
             if (request.getReason().isBlank()) {
                 throw new IllegalArgumentException("say in `reason` what was done by hand: the audit log records it");
             }
+            Boolean isUndo = request.hasUndo() && isThirdLevel() ? request.getUndo() : null;
             return new TransactionOperation.Resolve(
-                    request.getId(), request.getBranch(), Names.remark(request.getReason()));
+                    request.getId(), request.getBranch(), Names.remark(request.getReason()), isUndo);
         });
+    }
+
+    private boolean isThirdLevel() {
+        return context.member().store().membership().featureLevel() >= FeatureLevel.THIRD;
     }
 
     @Override
