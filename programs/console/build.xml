@@ -74,6 +74,12 @@
       <patternset includes="META-INF/resources/**"/>
       <regexpmapper from="^META-INF/resources/webjars/([^/]+)/[^/]+/(.+)" to="\1/\2"/>
     </unzip>
+    <!-- uPlot 1.6.31 fixes CVE-2024-21489, but is not a WebJar yet. Like that release, skip the key __proto__ when
+         options are copied or merged. Remove this with the next version of uPlot. -->
+    <replace file="target/libraries/uplot/dist/uPlot.esm.js" encoding="UTF-8" failOnNoReplacements="true">
+      <replacefilter token="for (let k in o)" value="for (let k in o) if (k != '__proto__')"/>
+      <replacefilter token="for (let key in src)" value="for (let key in src) if (key != '__proto__')"/>
+    </replace>
     <untar dest="target/tools">
       <gzipresource>
         <zipfileset src="${io.mvnpm:esbuild-java:jar}" includes="${esbuild.platform}-*.tgz"/>

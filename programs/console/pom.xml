@@ -32,7 +32,8 @@
         <dependency>
           <groupId>org.webjars.npm</groupId>
           <artifactId>preact</artifactId>
-          <version>10.28.0</version>
+          <!-- 10.26.5 to 10.28.1 have CVE-2026-22028, and none of the fixed releases is a WebJar yet. -->
+          <version>10.26.4</version>
           <scope>provided</scope>
         </dependency>
         <dependency>
