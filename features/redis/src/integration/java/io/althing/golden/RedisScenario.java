@@ -9,6 +9,7 @@ import io.althing.feature.redis.state.command.RedisWords;
 import io.althing.feature.redis.state.command.SubscriberCount;
 import io.althing.feature.redis.state.data.RedisRights;
 import io.althing.feature.redis.state.reply.RedisReply;
+import io.althing.store.auth.Caller;
 import io.althing.store.data.Bytes;
 import java.util.List;
 import java.util.stream.Stream;
@@ -40,7 +41,7 @@ record RedisScenario(Recording log) {
     void run() {
         var rights = new RedisRights(
                 List.of(new RedisRights.Granted(Bytes.utf8("redis/a"), Bytes.utf8("redis/z"), true, true)));
-        var watched = new RedisOperation.Watched(2, Bytes.utf8("absent"), 1);
+        var watched = new RedisOperation.Watched(2, Bytes.utf8("absent"), 1, false);
         var commands = Stream.of(COMMANDS.split(", |\n"))
                 .map(line -> new RedisWords(
                         Stream.of(line.split(" ", -1)).map(Bytes::utf8).toList()))
@@ -60,5 +61,16 @@ record RedisScenario(Recording log) {
                 .hasSameSizeAs(commands)
                 .noneMatch(RedisReply.Failure.class::isInstance);
         log.write(RedisModule.MACHINE, new RedisOperation.RemoveExpired());
+    }
+
+    /// Needs the team `shop`, and authentication.
+    void ofATeam() {
+        var key = Bytes.utf8("shop:a");
+        var commands = List.of(
+                new RedisWords(List.of(Bytes.utf8("set"), key, key)), new RedisWords(List.of(Bytes.utf8("del"), key)));
+        var watched = List.of(new RedisOperation.Watched(0, key, 1, true));
+        log.write(RedisModule.MACHINE.command(
+                Caller.of("root"),
+                new RedisOperation.Execute(0, commands, watched, RedisRights.ALL, List.of(), false, 7, "")));
     }
 }

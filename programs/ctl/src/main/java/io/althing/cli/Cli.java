@@ -284,7 +284,7 @@ public final class Cli {
                 Subcommand.of(
                         "role",
                         () -> RoleCommands.of(),
-                        "Roles: add, delete, get, list, grant-permission, revoke-permission."),
+                        "Roles: add, delete, get, list, features, grant-permission, revoke-permission."),
                 Subcommand.of(
                         "team",
                         () -> TeamCommands.of(

@@ -210,6 +210,22 @@ class FeaturePermissionsTest {
         assertThat(isAllowed("etcd", revoke)).isTrue();
     }
 
+    @Test
+    void theRoleOfAConsulTokenReachesNoKeyOrLock() {
+        send("consul", "PUT /v1/acl/token {\"ServiceIdentities\":[{\"ServiceName\":\"a\"}]}", Client.VICTIM);
+        String derived = cluster.store().auth().roles().values().stream()
+                .filter(role -> role.derivation() != null)
+                .findFirst()
+                .orElseThrow()
+                .name();
+
+        root.access().grantRole(Client.WITHOUT_RIGHTS.user, derived).await();
+        List<Probe> reached = reached();
+        root.access().revokeRole(Client.WITHOUT_RIGHTS.user, derived).await();
+
+        assertThat(reached).extracting(Probe::feature).containsOnly("registry");
+    }
+
     private static String ok(String command) {
         var ran = ctl.run(command.split(" "));
         assertThat(ran.code()).as(ran.err()).isZero();

@@ -179,6 +179,8 @@ class GoldenBackupTest {
                 GoldenFiles.backup(level).unpack(earlier);
                 covered.addAll(Files.readAllLines(earlier.resolve(TABLES)));
             }
+            // This table has a row only while the expiries of feature level 1 are converted.
+            covered.add("redis conversion");
             for (var machine : StoredVersion.machines()) {
                 machine.tables().forEach(table -> assertThat(covered).contains(machine.name() + " " + table));
             }

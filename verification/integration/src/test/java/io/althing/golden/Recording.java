@@ -57,6 +57,7 @@ final class Recording {
             core.cluster();
             core.authentication();
             new TransactionsScenario(recording).ofATeam();
+            new RedisScenario(recording).ofATeam();
             new UsersScenario(recording).run();
             cluster.stop(0);
         }

@@ -69,7 +69,7 @@ public final class RedisFeature implements Feature {
         return TeamRows.of()
                 .named("redis/keys/{name}", "keys", "fields", "items", "members", "scores")
                 .transientRows("messages")
-                .shared("removals", "scripts", "conversion");
+                .shared("removals", "team-removals", "scripts", "conversion");
     }
 
     @Override

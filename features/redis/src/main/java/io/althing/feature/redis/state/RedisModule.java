@@ -78,7 +78,8 @@ public final class RedisModule extends TypedStateMachine<RedisOperation> {
 
     private static RedisResult run(RedisOperation.Execute operation, RedisDatabase database) {
         for (var watched : operation.watched()) {
-            if (database.revisionOf(RedisKey.of(watched.database(), watched.name())) > watched.revision()) {
+            if (database.revisionOf(RedisKey.of(watched.database(), watched.name()), watched.isOfTeam())
+                    > watched.revision()) {
                 return new RedisResult(false, List.of(), database.keys().revision(), List.of());
             }
         }

@@ -87,7 +87,13 @@ public sealed interface RedisOperation {
     /// A key that a client watches with `WATCH`.
     ///
     /// @param revision the revision of the store when the client started to watch the key
-    record Watched(int database, Bytes name, long revision) {}
+    /// @param isOfTeam whether the key belonged to the client's team before that revision, at feature
+    ///     level 3 or higher. Only deletions of that team's keys can then abort the transaction
+    record Watched(
+            int database,
+            Bytes name,
+            long revision,
+            @Since(3) boolean isOfTeam) {}
 
     /// Removes a bounded number of expired keys.
     record RemoveExpired() implements RedisOperation {}

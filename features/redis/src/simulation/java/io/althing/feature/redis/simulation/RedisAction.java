@@ -67,7 +67,7 @@ record RedisAction(int id, Kind kind, String key, String holder, long number) {
                 0,
                 List.of(words("eval", ANNOUNCE, 1, key, id), command),
                 kind == Kind.PUT_IF_UNCHANGED
-                        ? List.of(new RedisOperation.Watched(0, Bytes.utf8(key), number))
+                        ? List.of(new RedisOperation.Watched(0, Bytes.utf8(key), number, false))
                         : List.of(),
                 RedisRights.ALL);
     }

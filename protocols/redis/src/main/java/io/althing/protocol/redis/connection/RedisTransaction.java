@@ -4,12 +4,17 @@ import io.althing.feature.redis.state.RedisOperation;
 import io.althing.feature.redis.state.command.RedisReplies;
 import io.althing.feature.redis.state.command.RedisWords;
 import io.althing.feature.redis.state.data.CommandException;
+import io.althing.feature.redis.state.data.Removals;
 import io.althing.feature.redis.state.reply.RedisReply;
 import io.althing.protocol.redis.wire.RespDecoder;
+import io.althing.store.auth.AuthState;
+import io.althing.store.auth.Team;
 import io.althing.store.data.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 
 /// Executes `MULTI`, `EXEC`, `DISCARD` and `WATCH` for one connection. The queued commands of a
 /// transaction become one atomic operation.
@@ -72,6 +77,16 @@ final class RedisTransaction {
         return QUEUED;
     }
 
+    /// Returns a test for the keys whose deletions are now recorded for the caller's team.
+    private Predicate<Bytes> teamKeys() {
+        var store = session.environment.context.member().store();
+        AuthState auth = store.auth();
+        int level = store.membership().featureLevel();
+        List<Team> teams =
+                auth.teams().ofUser(Objects.requireNonNullElse(session.caller().user(), ""));
+        return name -> Removals.teamOf(name, auth, level) instanceof Team team && teams.contains(team);
+    }
+
     PlannedReply watch(RedisWords words) {
         requireClosed("watch");
         boolean wasLost = isWatchLost;
@@ -82,6 +97,8 @@ final class RedisTransaction {
         var exists = new ArrayList<>(words.words());
         exists.set(0, Bytes.utf8("exists"));
         int database = session.database;
+        // Decide this before the read, so that it holds for all later deletions.
+        Predicate<Bytes> isOfTeam = teamKeys();
         var revision = new AtomicLong(-1);
         var read = new PlannedReply.Awaited(
                 RedisOperation.Execute.of(database, new RedisWords(exists), session.rights()), result -> {
@@ -95,7 +112,8 @@ final class RedisTransaction {
                         return new PlannedReply.Known(failure);
                     }
                     words.from(1)
-                            .forEach(name -> watched.add(new RedisOperation.Watched(database, name, revision.get())));
+                            .forEach(name -> watched.add(
+                                    new RedisOperation.Watched(database, name, revision.get(), isOfTeam.test(name))));
                     isWatchLost = wasLost;
                     return new PlannedReply.Known(RedisReplies.OK);
                 }));

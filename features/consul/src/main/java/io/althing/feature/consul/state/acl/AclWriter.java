@@ -12,7 +12,6 @@ import static io.althing.feature.consul.state.acl.AclTables.TOKENS;
 import io.althing.feature.consul.state.acl.AclTables.Mark;
 import io.althing.platform.state.Refusal.Kind;
 import io.althing.platform.state.Table;
-import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.User;
 import io.althing.store.auth.UserIdentity;
 import io.althing.store.auth.UserLimits;
@@ -268,11 +267,11 @@ public final class AclWriter {
                     + RULES_MAX + " are allowed: use prefixes");
         }
         keys.budget().step((long) STEPS_PER_RULE * rules.size());
-        List<RangePermission> permissions = AclRule.permissions(rules);
-        var derivation = UserRole.Derivation.of(MODULE, permissions);
+        var stored = RolePermissions.of(AclRule.permissions(rules), keys.featureLevel() >= FeatureLevel.THIRD);
+        var derivation = UserRole.Derivation.of(MODULE, stored.permissions());
         UserRole old = roles.get(role);
         if (old == null || !derivation.equals(old.derivation()) || !PERMISSIONS.contains(keys, role)) {
-            PERMISSIONS.put(keys, role, RolePermissions.of(permissions));
+            PERMISSIONS.put(keys, role, stored);
         }
         roles.put(role, new UserRole(role, List.of(), old == null ? UserLimits.NONE : old.limits(), derivation, 0));
     }

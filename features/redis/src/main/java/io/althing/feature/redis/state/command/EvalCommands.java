@@ -19,6 +19,7 @@ import io.althing.feature.redis.state.lua.LuaScript;
 import io.althing.feature.redis.state.reply.RedisReply;
 import io.althing.platform.state.Refusal;
 import io.althing.store.auth.Team;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.Limit;
 import java.util.LinkedHashMap;
@@ -98,9 +99,13 @@ final class EvalCommands {
         }
     }
 
-    /// Each team has its own scripts, so that it can neither run nor detect those of another team.
+    /// Each team has its own scripts, so that no other user can run or detect them.
     private static String rowOf(RedisExecution run, String sha) {
-        return run.workspace().team() instanceof Team team ? team.name() + ":" + sha : sha;
+        if (run.workspace().team() instanceof Team team) {
+            return team.name() + ":" + sha;
+        }
+        // A client without a team could otherwise name a team's row, by sending `TEAM:SHA` as the digest.
+        return run.keys().featureLevel() >= FeatureLevel.THIRD ? sha.replace(':', '?') : sha;
     }
 
     private static void requireAnyRight(RedisExecution run) {

@@ -139,7 +139,7 @@ final class KeyspaceCommands {
                         || (value.type() == RedisValue.Type.STRING
                                 ? value.text().equals(words.get(2))
                                 : FIELDS.contains(run.keys(), new RedisTables.Part(key, words.get(2)))));
-        return isHeld ? integer(run.database.revisionOf(key)) : NULL;
+        return isHeld ? integer(run.database.revisionOf(key, false)) : NULL;
     }
 
     private static RedisReply rename(RedisExecution run, RedisWords words, boolean isOnlyNew) {

@@ -2,7 +2,6 @@ package io.althing.feature.redis.state.data;
 
 import static io.althing.feature.redis.state.data.RedisTables.KEYS;
 import static io.althing.feature.redis.state.data.RedisTables.MESSAGES;
-import static io.althing.feature.redis.state.data.RedisTables.REMOVALS;
 
 import io.althing.platform.state.Refusal;
 import io.althing.platform.state.Row;
@@ -59,8 +58,6 @@ public final class RedisDatabase {
     private static final int UNLOCK_MARKERS_MAX = 10_000;
 
     private static final int KEY_USE_BYTES = 320;
-
-    static final int REMOVAL_GROUPS = 1 << 14;
 
     /// Aborts a read that must go through the log, because it has to write or depends on the exact
     /// time.
@@ -245,20 +242,22 @@ public final class RedisDatabase {
         } else {
             KEYS.delete(workspace(), key);
         }
-        // This table has a fixed size.
-        workspace().runOutsideQuota(() -> {
-            REMOVALS.add(workspace(), groupOf(key));
-        });
-    }
-
-    static int groupOf(RedisKey key) {
-        return (key.bucket() + key.database()) % REMOVAL_GROUPS;
+        // These rows are bounded in number.
+        workspace().runOutsideQuota(() -> Removals.record(workspace(), key));
     }
 
     /// Returns the revision of the last change of a key. For a key that does not exist, the result
     /// can be later than its deletion, because deletions are recorded for groups of keys.
-    public long revisionOf(RedisKey key) {
-        Row<?, ?> row = find(key) == null ? REMOVALS.row(keys, groupOf(key)) : KEYS.row(keys, key);
+    ///
+    /// @param isOfTeam whether the key's team had its own groups during the whole time of interest
+    public long revisionOf(RedisKey key, boolean isOfTeam) {
+        if (find(key) == null) {
+            // After the deletion of a team, the deletions of its keys are in the shared groups again.
+            boolean hasLostTeam =
+                    workspace != null && Removals.teamOf(key.name(), workspace.auth(), keys.featureLevel()) == null;
+            return Removals.revisionOf(keys, key, isOfTeam && !hasLostTeam);
+        }
+        Row<?, ?> row = KEYS.row(keys, key);
         return row == null ? 0 : row.modRevision();
     }
 

@@ -37,7 +37,7 @@ public final class RedisRestore {
             TeamRestore.copy(RedisTables.KEYS, keys, key, value);
         }
         if (wanted == null) {
-            keys.runOnAccount(0, () -> RedisTables.REMOVALS.add(keys, RedisDatabase.groupOf(key)));
+            keys.runOnAccount(0, () -> Removals.record(keys, key));
         }
     }
 

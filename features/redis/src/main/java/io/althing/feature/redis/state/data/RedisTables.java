@@ -94,10 +94,23 @@ public final class RedisTables {
     /// its revision, `EXEC` learns whether a watched key that does not exist may have been created
     /// and deleted meanwhile.
     public static final Table<Integer, Empty> REMOVALS = Table.ofKeys(7, "removals", Integer.class)
-            .retention(Retention.limitedTo(RedisDatabase.REMOVAL_GROUPS, "Keys share the rows by their hash.")
+            .retention(Retention.limitedTo(Removals.GROUPS, "Keys share the rows by their hash.")
                     .harmlessBecause(
                             "At worst, a transaction that watches a missing key is aborted, and its client tries"
                                     + " again."));
+
+    /// A group of the keys of one team.
+    public record TeamGroup(String team, int group) {}
+
+    /// Works like [#REMOVALS] for the keys of teams. With shared groups, a team could learn from an
+    /// aborted transaction that another team has deleted a key, and could abort that team's
+    /// transactions.
+    public static final Table<TeamGroup, Empty> TEAM_REMOVALS = Table.ofKeys(13, "team-removals", TeamGroup.class)
+            .since(FeatureLevel.THIRD)
+            .retention(Retention.ownedByUsers("The keys of a team share at most 1,024 rows by their hash.")
+                    .harmlessBecause(
+                            "At worst, a transaction that watches a missing key of the same team is aborted, and its client"
+                                    + " tries again."));
 
     /// The messages of the latest operation that has published any, numbered within that operation.
     /// Members watch this table, so they see a message together with the other changes of its
@@ -120,7 +133,7 @@ public final class RedisTables {
                     Retention.automatic("Its one row is removed when the expiries of feature level 1 are converted."));
 
     public static final List<Table<?, ?>> ALL =
-            List.of(KEYS, FIELDS, ITEMS, SCORES, REMOVALS, MESSAGES, SCRIPTS, MEMBERS, CONVERSION);
+            List.of(KEYS, FIELDS, ITEMS, SCORES, REMOVALS, MESSAGES, SCRIPTS, MEMBERS, CONVERSION, TEAM_REMOVALS);
 
     private RedisTables() {}
 

@@ -1,0 +1,135 @@
+package io.althing.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.althing.cli.CliRunner;
+import io.althing.feature.redis.state.data.RedisKey;
+import io.althing.store.data.Bytes;
+import io.althing.testkit.redis.RespClient;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// Redis' transactions and stored scripts tell nobody what another team does.
+@Timeout(120)
+class RedisTeamsTest {
+    private static final int SHARED_GROUPS = 1 << 14;
+
+    private static SecuredCluster cluster;
+    private static CliRunner ctl;
+
+    @BeforeAll
+    static void start() throws IOException {
+        cluster = new SecuredCluster("--unsafe-no-fsync=true");
+        ctl = CliRunner.of(cluster.members)
+                .with("ALTHING_PASSWORD", Client.PASSWORD)
+                .as("root");
+        List.of("team add bank", "team add shop").forEach(RedisTeamsTest::ok);
+        for (Client client : List.of(Client.BANK, Client.SHOP_WRITER)) {
+            ok("user add " + client.user + ":" + Client.PASSWORD);
+            ok("user grant-role " + client.user + " " + client.role());
+        }
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    private static void ok(String command) {
+        assertThat(ctl.run(command.split(" ")).code()).as(command).isZero();
+    }
+
+    private static String send(Client client, String commands) throws IOException {
+        return new RedisWire(cluster.port("redis")).send(commands, client).text();
+    }
+
+    /// Returns a name with this prefix whose hash puts it into the same shared group as a key.
+    private static String colliding(String prefix, String key) {
+        return IntStream.iterate(0, i -> i + 1)
+                .mapToObj(i -> prefix + i)
+                .filter(name -> groupOf(name) == groupOf(key))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static int groupOf(String name) {
+        return RedisKey.of(0, Bytes.utf8(name)).bucket() % SHARED_GROUPS;
+    }
+
+    private interface Action {
+        void run() throws IOException;
+    }
+
+    private static boolean aborts(Client watcher, String key, Action meanwhile) throws IOException {
+        try (var connection = new RespClient(cluster.port("redis"))) {
+            connection.call("AUTH", watcher.user, Client.PASSWORD);
+            assertThat(connection.run("WATCH " + key)).isEqualTo("+OK");
+            meanwhile.run();
+            connection.run("MULTI");
+            assertThat(connection.run("SET " + key + " a")).isEqualTo("+QUEUED");
+            boolean isAborted = !connection.run("EXEC").contains("OK");
+            connection.run("DEL " + key);
+            return isAborted;
+        }
+    }
+
+    private static Action deletion(Client client, String key) {
+        return () -> assertThat(send(client, "SET " + key + " a ; DEL " + key)).isEqualTo(":1");
+    }
+
+    @Test
+    void onlyADeletionInTheSameTeamAbortsATransaction() throws IOException {
+        for (String form : List.of("", "{", "redisson_lock_queue:{", "redisson_countdownlatch__channel__{")) {
+            String own = form + "shop:a";
+            String ofBank = colliding(form + "bank:", own);
+            String ofRoot = colliding("root", own);
+
+            assertThat(aborts(Client.SHOP_WRITER, own, deletion(Client.BANK, ofBank)))
+                    .as(ofBank)
+                    .isFalse();
+            assertThat(aborts(Client.SHOP_WRITER, own, deletion(Client.VICTIM, ofRoot)))
+                    .as(ofRoot)
+                    .isFalse();
+            assertThat(aborts(Client.VICTIM, ofRoot, deletion(Client.SHOP_WRITER, own)))
+                    .as(own)
+                    .isFalse();
+            assertThat(aborts(Client.SHOP_WRITER, own, deletion(Client.VICTIM, own)))
+                    .as(own)
+                    .isTrue();
+            assertThat(aborts(Client.VICTIM, own, deletion(Client.SHOP_WRITER, own)))
+                    .as(own)
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void aDeletionIsNoticedAlthoughItsTeamIsAddedOrDeletedAfterwards() throws IOException {
+        for (String command : List.of("team add late", "team delete late --yes")) {
+            assertThat(aborts(Client.VICTIM, "late:a", () -> {
+                        deletion(Client.VICTIM, "late:a").run();
+                        ok(command);
+                    }))
+                    .as(command)
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void theScriptsOfATeamAreHiddenFromAllOtherUsers() throws IOException {
+        String sha = "ac5345cbbda9b1723fc5ec70c55b1ba4006084f7";
+        assertThat(send(Client.BANK, "SCRIPT LOAD return('secret') ; EVALSHA " + sha + " 0"))
+                .contains("secret");
+
+        for (Client client : List.of(Client.OTHER_TEAM, Client.SHOP_WRITER)) {
+            for (String digest : List.of(sha, "bank:" + sha, "BANK:" + sha)) {
+                assertThat(send(client, "EVALSHA " + digest + " 0")).startsWith("-NOSCRIPT");
+                assertThat(send(client, "SCRIPT EXISTS " + digest)).contains(":0");
+            }
+        }
+    }
+}
