@@ -71,7 +71,13 @@ public record MemberOptions(
     /// @param interval how often the members' state hashes are compared; zero for never
     /// @param checksInitialState whether the member serves clients only after a majority has
     ///     confirmed its state hash
-    public record StateCheck(Duration interval, boolean checksInitialState) {}
+    /// @param checksPromises whether [io.althing.node.recovery.PromiseCheck] runs. Only the simulator
+    ///     turns it off, to repeat the scripts that were recorded without its messages
+    public record StateCheck(Duration interval, boolean checksInitialState, boolean checksPromises) {
+        public StateCheck(Duration interval, boolean checksInitialState) {
+            this(interval, checksInitialState, true);
+        }
+    }
 
     public MemberOptions {
         clientUrls = List.copyOf(clientUrls);

@@ -15,8 +15,8 @@
 /// of these threads, and the threads communicate through queues.
 ///
 /// **Invariants.** A write is acknowledged only after it is committed and applied. A batch is
-/// applied at most once, even if the leader changes. A member that has lost acknowledged data never
-/// votes under its old identity again.
+/// applied at most once, even if the leader changes. A member with damaged files never votes under
+/// its old identity again, and one with an old copy of its files only after it has caught up.
 ///
 /// The code reaches clocks, threads, disk and network through [io.althing.node.environment], so
 /// that a simulator can run it on one thread. It contains no client protocols, configuration files

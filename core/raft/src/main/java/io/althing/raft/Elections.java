@@ -120,7 +120,7 @@ final class Elections {
     }
 
     /// Returns whether this member may start an election. A learner may not, and neither may a
-    /// member that is installing a snapshot.
+    /// member that abstains or is installing a snapshot.
     ///
     /// A voter of the committed configuration may campaign even if its newest, uncommitted
     /// configuration leaves it out, because it may be the only member whose log can win (thesis
@@ -128,6 +128,9 @@ final class Elections {
     private boolean mayCampaign() {
         boolean isVoter =
                 raftState.isVoter() || raftState.log.committedConfiguration().isVoter(raftState.self);
+        if (raftState.abstention.isActive()) {
+            return false;
+        }
         return isVoter && !raftState.isInstalling && !(raftState.role() instanceof LeaderState);
     }
 
@@ -176,6 +179,10 @@ final class Elections {
     /// Handles a vote request for the current term, or a pre-vote request for any term. If a real
     /// vote request has a higher term, the caller has already entered that term.
     void onRequest(MemberId from, RaftMessage.VoteRequest request) {
+        if (raftState.abstention.isActive()) {
+            reject(from, request, "this member has started on old data, and has not rejoined yet");
+            return;
+        }
         boolean isVoteFree = request.isPreVote()
                 ? request.term() > raftState.term()
                 : raftState.vote() == null ? raftState.leader() == null : from.equals(raftState.vote());

@@ -18,9 +18,16 @@ final class FollowerReplication {
 
     private final long committedBeforeStart;
 
+    /// The term of the last leader with whose log this member has compared its own since its start,
+    /// and the index up to which the two logs are equal.
+    private LogPosition matched = LogPosition.ZERO;
+
+    private long nextProbeRequestNanos;
+
     FollowerReplication(RaftState raftState, long committedBeforeStart) {
         this.raftState = raftState;
         this.committedBeforeStart = committedBeforeStart;
+        this.nextProbeRequestNanos = raftState.nowNanos;
     }
 
     void onAppend(MemberId from, RaftMessage.AppendRequest request) {
@@ -119,8 +126,21 @@ final class FollowerReplication {
     }
 
     private void reply(MemberId to, long round, long matchIndex) {
+        matched = new LogPosition(raftState.term(), Math.max(matchIndex, matchedIndex()));
         raftState.out.sendWhenDurable(
                 to, new RaftMessage.AppendReply(raftState.term(), true, matchIndex, LogPosition.ZERO, round));
+    }
+
+    /// Returns the index up to which this log is known to equal the log of the current leader.
+    ///
+    /// The leader's own record of that index is not enough. If this member has started on an old copy
+    /// of its files, its log may end with entries that it had replaced before it acknowledged.
+    private long matchedIndex() {
+        if (raftState.log.last().term() == raftState.term()) {
+            // Only this leader can have sent an entry of its term, and the logs are equal up to it (Raft §5.3).
+            return raftState.log.lastIndex();
+        }
+        return Math.max(raftState.log.commitIndex(), matched.term() == raftState.term() ? matched.index() : 0);
     }
 
     private void commit(long index) {
@@ -132,18 +152,32 @@ final class FollowerReplication {
     void onHeartbeat(MemberId from, RaftMessage.Heartbeat heartbeat) {
         onCommitIndex(heartbeat.commitIndex());
         raftState.out.send(from, new RaftMessage.HeartbeatReply(raftState.term(), heartbeat.round()));
+        if (!raftState.isInstalling && heartbeat.commitIndex() > matchedIndex()) {
+            requestProbe(from, heartbeat.commitIndex());
+        }
+    }
+
+    /// Rejects the match that the leader assumes, so that it compares the logs again. An idle leader
+    /// would otherwise send only heartbeats. Reads can cause thousands of heartbeats a second, so
+    /// this is done at most once in a heartbeat interval.
+    private void requestProbe(MemberId leader, long assumedIndex) {
+        if (raftState.nowNanos - nextProbeRequestNanos >= 0) {
+            nextProbeRequestNanos = raftState.nowNanos + raftState.options.heartbeatNanos();
+            var rejection = new RaftMessage.AppendReply(raftState.term(), false, assumedIndex, raftState.log.last(), 0);
+            raftState.out.sendWhenDurable(leader, rejection);
+        }
     }
 
     void onCommitted(RaftMessage.Committed committed) {
         onCommitIndex(committed.commitIndex());
     }
 
-    /// Records contact with the leader, and commits this log up to the index that the leader
-    /// reports.
+    /// Records contact with the leader, and commits the matched entries up to the index that the
+    /// leader reports.
     private void onCommitIndex(long commitIndex) {
         raftState.onLeaderContact();
         if (!raftState.isInstalling) {
-            commit(Math.min(commitIndex, raftState.log.lastIndex()));
+            commit(Math.min(commitIndex, matchedIndex()));
         }
     }
 
@@ -155,7 +189,10 @@ final class FollowerReplication {
             return;
         }
         requestedReads.put(readId, committedIndex());
-        raftState.out.send(leader, new RaftMessage.ReadIndexRequest(raftState.term(), readId));
+        // The leader counts this request as a confirmation of its leadership.
+        if (!raftState.abstention.isSilent()) {
+            raftState.out.send(leader, new RaftMessage.ReadIndexRequest(raftState.term(), readId));
+        }
     }
 
     void onReadIndexReply(MemberId from, RaftMessage.ReadIndexReply reply) {
@@ -175,9 +212,8 @@ final class FollowerReplication {
                         : new RaftEffect.ReadRefused(reply.readId(), RefusalReason.NOT_LEADER));
     }
 
-    /// Refuses all reads that wait for the leader's answer, because the term or the leader has
-    /// changed.
-    void leaderChanged() {
+    /// Refuses all reads that wait for the leader's answer, so that the caller requests them again.
+    void refuseReads() {
         for (long readId : requestedReads.keySet()) {
             raftState.out.add(new RaftEffect.ReadRefused(readId, RefusalReason.LEADERSHIP_LOST));
         }

@@ -304,6 +304,21 @@ final class LeaderReplication {
         }
     }
 
+    /// Appends an empty entry for a peer that abstains, or reports that this entry is committed. The
+    /// peer acknowledges nothing until it has the reply, so the other members commit the entry.
+    void onBarrierRequest(LeaderState leaderState, MemberId from, RaftMessage.BarrierRequest request) {
+        RaftMessage.BarrierReply reply = leaderState.barriers.get(from);
+        if (reply != null && reply.barrierId() == request.barrierId()) {
+            if (reply.index() <= raftState.log.commitIndex()) {
+                raftState.out.send(from, reply);
+            }
+        } else if (leaderState.peers.containsKey(from) && leaderState.transferTarget == null) {
+            long index = raftState.log.lastIndex() + 1;
+            leaderState.barriers.put(from, new RaftMessage.BarrierReply(raftState.term(), request.barrierId(), index));
+            append(leaderState, List.of(LogEntry.noop(raftState.term(), index)));
+        }
+    }
+
     void transfer(LeaderState leaderState, MemberId to) {
         if (!raftState.log.configuration().isVoter(to) || to.equals(raftState.self)) {
             raftState.report(new RaftEvent.TransferFailed(to, raftState.term(), "it is not another voter"));

@@ -18,6 +18,10 @@ final class LeaderState implements RoleState {
     private final RaftOptions options;
     final TreeMap<MemberId, FollowerProgress> peers = new TreeMap<>();
     final PendingReads reads = new PendingReads();
+
+    /// For each peer, the reply to its latest request for a barrier. It is sent once it is true.
+    final TreeMap<MemberId, RaftMessage.BarrierReply> barriers = new TreeMap<>();
+
     final long firstIndexOfTerm;
     long nextHeartbeatNanos;
     long nextQuorumCheckNanos;
@@ -47,6 +51,7 @@ final class LeaderState implements RoleState {
     /// log, and removed members are dropped.
     void applyConfiguration(Configuration configuration) {
         peers.keySet().retainAll(configuration.members());
+        barriers.keySet().retainAll(configuration.members());
         for (MemberId id : configuration.members()) {
             if (!id.equals(self) && !peers.containsKey(id)) {
                 FollowerProgress peer = new FollowerProgress(

@@ -71,10 +71,13 @@ public final class Raft {
         MemberId leaderBefore = raftState.leader();
         handle(raftInput);
         if (termBefore != raftState.term() || !Objects.equals(leaderBefore, raftState.leader())) {
-            followerReplication.leaderChanged();
+            followerReplication.refuseReads();
         }
         if (roleBefore instanceof LeaderState leaderState && raftState.role() != leaderState) {
             abandonReads(leaderState);
+        }
+        if (raftState.abstention.endIfCaughtUp(raftState.log) instanceof LogPosition barrier) {
+            raftState.report(new RaftEvent.Rejoined(barrier));
         }
         raftState.announceConfiguration();
         return raftState.out.finishStep();
@@ -105,6 +108,10 @@ public final class Raft {
             }
             case RaftInput.DeferElections(var isDeferring) -> elections.defer(isDeferring);
             case RaftInput.YieldElections(var isYielding) -> elections.yieldToOthers(isYielding);
+            case RaftInput.Abstain(var barrierId) -> {
+                raftState.abstention.begin(barrierId);
+                stepDown(null, "this member has started on old data");
+            }
             case RaftInput.Unreachable(var peer) -> unreachable(peer);
             case RaftInput.PeerDown(var peer) -> elections.peerDown(peer);
         }
@@ -132,6 +139,12 @@ public final class Raft {
         }
         if (raftMessage.term() < raftState.term()) {
             rejectLowerTerm(from, raftMessage);
+            return;
+        }
+        if (raftState.abstention.isSilent() && isFromLeader(raftMessage)) {
+            followLeader(from);
+            raftState.onLeaderContact();
+            raftState.out.send(from, raftState.abstention.request(raftState.term()));
             return;
         }
         receiveInTerm(from, raftMessage);
@@ -166,6 +179,17 @@ public final class Raft {
             case RaftMessage.TimeoutNow timeoutNow -> elections.timeoutNow();
             case RaftMessage.ReadIndexRequest(var term, var readId) -> onReadIndexRequest(from, readId);
             case RaftMessage.ReadIndexReply reply -> followerReplication.onReadIndexReply(from, reply);
+            case RaftMessage.BarrierRequest request -> {
+                if (raftState.role() instanceof LeaderState leaderState) {
+                    leaderReplication.onBarrierRequest(leaderState, from, request);
+                }
+            }
+            case RaftMessage.BarrierReply reply -> {
+                if (raftState.abstention.accept(reply)) {
+                    // The requests of these reads were not sent.
+                    followerReplication.refuseReads();
+                }
+            }
         }
     }
 
@@ -235,6 +259,7 @@ public final class Raft {
             case RaftMessage.Committed committed -> {}
             case RaftMessage.TimeoutNow timeoutNow -> {}
             case RaftMessage.ReadIndexReply reply -> {}
+            case RaftMessage.BarrierRequest _, RaftMessage.BarrierReply _ -> {}
         }
     }
 
@@ -313,6 +338,10 @@ public final class Raft {
     }
 
     private void snapshotReceived(RaftInput.SnapshotReceived received) {
+        if (raftState.abstention.isSilent()) {
+            // A silent member must not acknowledge the snapshot. The leader sends it again.
+            return;
+        }
         long term = received.point().position().term();
         if (term > raftState.term()) {
             raftState.enterTerm(term);
@@ -382,6 +411,21 @@ public final class Raft {
                 raftState.log.commitIndex(),
                 raftState.log.configuration(),
                 raftState.log.configurationIndex());
+    }
+
+    /// Returns what the sender of a message has made durable before it sent the message, as far as
+    /// the message shows that.
+    public Promise promiseIn(RaftMessage message) {
+        return switch (message) {
+            case RaftMessage.AppendReply(var term, var isAccepted, var index, var _, var _)
+            when isAccepted -> new Promise(term, false, raftState.log.term(index) == term ? index : 0);
+            case RaftMessage.VoteReply reply
+            when reply.isGranted() && !reply.isPreVote() -> new Promise(reply.term(), true, 0);
+            case RaftMessage.VoteRequest request when !request.isPreVote() -> new Promise(request.term(), true, 0);
+            // A leader sends its entries before they are durable, so they show only its vote for itself.
+            case RaftMessage.AppendRequest request -> new Promise(request.term(), true, 0);
+            default -> Promise.NONE;
+        };
     }
 
     /// Returns the last entry with a command; null if there is none, or if it is applied and no

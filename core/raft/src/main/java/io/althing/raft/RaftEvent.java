@@ -1,5 +1,6 @@
 package io.althing.raft;
 
+import io.althing.raft.log.LogPosition;
 import io.althing.raft.membership.MemberId;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,10 @@ public sealed interface RaftEvent {
 
     /// A requested leadership transfer failed.
     record TransferFailed(MemberId to, long term, String reason) implements RaftEvent {}
+
+    /// The abstention that [RaftInput.Abstain] began has ended, because this member has stored the
+    /// entry at `barrier`. It votes again.
+    record Rejoined(LogPosition barrier) implements RaftEvent {}
 
     /// The leader lacks the entry that this member has committed at `index`, so its message is ignored.
     /// That is impossible unless members have lost durable writes. The caller should stop the member.

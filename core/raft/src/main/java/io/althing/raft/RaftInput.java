@@ -83,6 +83,13 @@ public sealed interface RaftInput {
     /// with [DeferElections], it campaigns at once when it sees that the others cannot win.
     record YieldElections(boolean isYielding) implements RaftInput {}
 
+    /// This member has forgotten votes or acknowledgements. It leaves all majorities until it reports
+    /// [RaftEvent.Rejoined]: see [Abstention]. Raft does not store this state, so the caller must
+    /// repeat the input after a restart.
+    ///
+    /// @param barrierId a number that this member has never used before, not even in a forgotten run
+    record Abstain(long barrierId) implements RaftInput {}
+
     /// The connection to this peer broke: messages in flight are probably lost.
     record Unreachable(MemberId peer) implements RaftInput {}
 

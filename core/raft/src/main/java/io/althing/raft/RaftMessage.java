@@ -73,4 +73,13 @@ public sealed interface RaftMessage {
     /// @param index the index that the follower must have applied before it reads; -1 if the sender
     ///     is not the leader of the request's term
     record ReadIndexReply(long term, long readId, long index) implements RaftMessage {}
+
+    /// Asks the leader to commit a new entry without the sender: see [Abstention]. The sender repeats
+    /// the request until it gets a reply. It needs feature level 3.
+    ///
+    /// @param barrierId the same in each repetition, and never used for another barrier
+    record BarrierRequest(long term, long barrierId) implements RaftMessage {}
+
+    /// Reports that the entry for a [BarrierRequest] is committed at `index`.
+    record BarrierReply(long term, long barrierId, long index) implements RaftMessage {}
 }

@@ -14,6 +14,7 @@ final class RaftState {
     final RaftOptions options;
     final RaftLog log;
     final EffectBuffer out;
+    final Abstention abstention = new Abstention();
     private final RandomGenerator random;
     private final Function<MemberId, String> names;
     private long term;

@@ -149,6 +149,8 @@ final class LabTimeline implements LabCluster.Observer {
             case RaftMessage.TimeoutNow _ -> "timeoutNow";
             case RaftMessage.ReadIndexRequest _ -> "read";
             case RaftMessage.ReadIndexReply _ -> "readReply";
+            case RaftMessage.BarrierRequest _, RaftMessage.BarrierReply _ ->
+                throw new IllegalStateException("no member of the Lab abstains: " + raftMessage);
         };
     }
 

@@ -102,7 +102,8 @@ public final class Simulation {
         this.scheduler = new SimScheduler(randomness, traceListener);
         this.deadlines = new DeadlineCheck(scheduler, conditions.clockDrift());
         this.durations = new DurationCheck(scheduler, conditions.clockDrift());
-        this.cluster = new SimCluster(scheduler, conditions, List.of(members, raftSafety, quorums, deadlines));
+        this.cluster =
+                new SimCluster(scheduler, conditions, List.of(members, raftSafety, quorums, deadlines, durations));
         this.replicas = new ReplicaCheck(scheduler);
         this.time = new TimeCheck(scheduler, conditions.clockDrift());
         this.keyHistory = HistoryRecorder.ofClientKeys(scheduler);

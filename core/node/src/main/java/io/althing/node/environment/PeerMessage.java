@@ -97,6 +97,20 @@ public sealed interface PeerMessage {
     /// @param isBusy whether the sender has applied many changes in the last seconds
     record WarmthReport(Warmth.State state, boolean isBusy) implements PeerMessage {}
 
+    /// Tells a peer what the sender has promised, and what it remembers of the peer's promises: see
+    /// [io.althing.node.recovery.PromiseCheck]. It needs feature level 3.
+    ///
+    /// @param nonce a number that the sender chooses anew whenever the receiver connects
+    /// @param echo the receiver's last nonce that the sender has seen. It shows that `remembered` and
+    ///     `standing` are not older than that nonce
+    /// @param wantsReply whether the sender still waits for the echo of its nonce
+    /// @param own the sender's current run, and its durable promise
+    /// @param remembered the latest promise of the receiver that the sender knows
+    /// @param standing the sender's result for the promise that the receiver remembers of it
+    record PromiseReport(
+            long nonce, long echo, boolean wantsReply, RunPromise own, RunPromise remembered, Standing standing)
+            implements PeerMessage {}
+
     /// Requests a [SkipReport] for a step of the log.
     record SkipQuery(ApplyStep step) implements PeerMessage {}
 
@@ -189,7 +203,7 @@ public sealed interface PeerMessage {
             case StateHashReport _, StateHashReply _ -> false;
             case ClockQuery _, ClockReport _ -> false;
             case DiskQuery _, DiskReport _, SkipQuery _, SkipReport _ -> false;
-            case WarmthReport _ -> false;
+            case WarmthReport _, PromiseReport _ -> false;
         };
     }
 }

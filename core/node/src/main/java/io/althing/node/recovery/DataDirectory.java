@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// - `reserved-id`: the id under which a directory without an identity waits to join
 /// - `journal/`: the Raft log, unless it is configured to be elsewhere
 /// - `journal-end`: see [JournalEndFile]
+/// - `promises`: see [PromiseFile]
 /// - `store/`: the engine's files
 /// - `skipped-commands`, `applying`: see [SkippedCommands] and [ReplayTrail]
 /// - `damaged`: exists if the data must no longer be used, and says why; see [Quarantine]

@@ -39,8 +39,14 @@ public final class Quarantine {
 
     /// The files besides the journal that belong to one member's history. The identity comes last,
     /// because a directory with an identity must be complete.
-    private static final List<String> MEMBER_FILES =
-            List.of("store", JournalEndFile.NAME, "skipped-commands", "applying", "history-samples", "identity");
+    private static final List<String> MEMBER_FILES = List.of(
+            "store",
+            JournalEndFile.NAME,
+            PromiseFile.NAME,
+            "skipped-commands",
+            "applying",
+            "history-samples",
+            "identity");
 
     private Quarantine() {}
 

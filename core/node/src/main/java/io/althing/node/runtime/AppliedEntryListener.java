@@ -158,7 +158,9 @@ final class AppliedEntryListener implements Applier.Listener {
         }
         if (clusterMembership.isSelf(memberAlarm.memberId()) && memberAlarm.kind() == MemberAlarm.Kind.DIVERGED) {
             String reason = "the state of this member differs from that of the majority (event=state_differs in the"
-                    + " leader's log), so it stops; restart it, and it is replaced by a new member";
+                    + " leader's log), so it stops; restart it, and it is replaced by a new member. Its files then"
+                    + " move to a quarantine directory. Keep them if another member has run on an old copy of its data,"
+                    + " because they may have writes that the others lack";
             environment.fatalErrorHandler().halt(reason, new CorruptDataException(reason));
         }
     }

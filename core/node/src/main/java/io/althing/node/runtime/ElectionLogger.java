@@ -55,6 +55,8 @@ final class ElectionLogger {
             }
             case RaftEvent.TransferFailed(var to, var term, var reason) ->
                 write("transfer_failed", term, " to=" + names.apply(to) + " reason=\"" + reason + "\"");
+            case RaftEvent.Rejoined(var barrier) ->
+                write("rejoined", barrier.term(), " index=" + barrier.index() + " note=\"this member votes again\"");
             case RaftEvent.HistoryDiffers(var leader, var term, var index) ->
                 write("history_differs", term, " leader=" + names.apply(leader) + " index=" + index);
         }

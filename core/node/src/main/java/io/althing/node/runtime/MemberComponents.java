@@ -15,6 +15,7 @@ import io.althing.node.membership.ClusterMembership;
 import io.althing.node.membership.MemberReplacements;
 import io.althing.node.recovery.DataDirectory;
 import io.althing.node.recovery.JournalEndFile;
+import io.althing.node.recovery.PromiseCheck;
 import io.althing.node.recovery.ReplayTrail;
 import io.althing.node.recovery.SkippedCommands;
 import io.althing.node.recovery.StartupRecovery;
@@ -38,6 +39,7 @@ import io.althing.store.command.MembershipChange;
 import io.althing.store.memory.HeapShare;
 import io.althing.store.memory.MemoryPool;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Creates the parts of a member, connects them, and starts and stops them in the right order.
 final class MemberComponents {
@@ -53,6 +55,10 @@ final class MemberComponents {
     private final ElectionLogger elections;
     private final ClockMonitor clockMonitor;
     private final EntryStamps stamps;
+
+    /// Null only in the simulator: see [MemberOptions.StateCheck].
+    private final @Nullable PromiseCheck promises;
+
     private volatile Store store;
 
     final ClusterClock clusterClock;
@@ -147,6 +153,13 @@ final class MemberComponents {
                 periodicTasks.changes,
                 environment.monotonicClock()::nanoTime,
                 member::randomId);
+        this.promises = options.stateCheck().checksPromises() ? newPromiseCheck(raft, directory, incarnation) : null;
+    }
+
+    private PromiseCheck newPromiseCheck(Raft raft, DataDirectory directory, long incarnation) {
+        var host = new PromiseHost(core, journalWriter, clusterMembership, this::store);
+        long electionNanos = options.consensus().electionTimeout().toNanos();
+        return new PromiseCheck(raft, environment, directory, host, incarnation, electionNanos);
     }
 
     private Raft newRaft(RecoveredState recovered) {
@@ -246,10 +259,14 @@ final class MemberComponents {
                 periodicTasks,
                 clockMonitor,
                 streams,
+                promises,
                 environment,
                 this::sendToLeader,
                 this::stopAsRemoved);
         environment.core().execute(() -> {
+            if (promises != null) {
+                promises.start();
+            }
             environment.peerNetwork().start(directory.identity().directory(), peerEventHandler);
             core.wake();
         });
@@ -282,7 +299,12 @@ final class MemberComponents {
         SerialSchedulers.runAndWait(environment.background(), () -> {});
         SerialSchedulers.runAndWait(journalWriter::runAfterSync, journal::close);
         SerialSchedulers.runLast(environment.journal(), () -> {});
-        SerialSchedulers.runLast(environment.journalEnd(), () -> journalEnd.close(core.status()));
+        SerialSchedulers.runLast(environment.journalEnd(), () -> {
+            journalEnd.close(core.status());
+            if (promises != null) {
+                promises.close();
+            }
+        });
         // Let the background thread close the file that it was preparing for the next journal segment.
         SerialSchedulers.runLast(environment.background(), () -> {});
     }
@@ -401,6 +423,9 @@ final class MemberComponents {
         @Override
         public void report(RaftEvent raftEvent) {
             elections.log(raftEvent);
+            if (promises != null && raftEvent instanceof RaftEvent.Rejoined(var barrier)) {
+                promises.rejoined(barrier);
+            }
         }
 
         @Override
@@ -409,6 +434,9 @@ final class MemberComponents {
             applyMonitor.tick(nowNanos);
             clockMonitor.tick(nowNanos);
             streams.tick(nowNanos);
+            if (promises != null) {
+                promises.tick(nowNanos);
+            }
         }
     }
 }

@@ -14,6 +14,7 @@ import io.althing.node.maintenance.WarmUpMonitor;
 import io.althing.node.membership.ClusterMembership;
 import io.althing.node.membership.HealthQueries;
 import io.althing.node.membership.MemberReplacements;
+import io.althing.node.recovery.PromiseCheck;
 import io.althing.node.request.WriteQueue;
 import io.althing.raft.RaftInput;
 import io.althing.raft.RaftMessage;
@@ -21,6 +22,7 @@ import io.althing.raft.membership.MemberId;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Passes the events of the network, on its threads, to the other parts of the member.
 final class PeerEventHandler implements PeerListener {
@@ -38,6 +40,7 @@ final class PeerEventHandler implements PeerListener {
     private final WarmUpMonitor warmUp;
     private final ClockMonitor clocks;
     private final PeerStreams streams;
+    private final @Nullable PromiseCheck promises;
     private final Environment environment;
     private final WriteQueue.BatchSender batchSender;
     private final Runnable onRemoval;
@@ -54,6 +57,7 @@ final class PeerEventHandler implements PeerListener {
             PeriodicTasks periodicTasks,
             ClockMonitor clocks,
             PeerStreams streams,
+            @Nullable PromiseCheck promises,
             Environment environment,
             WriteQueue.BatchSender batchSender,
             Runnable onRemoval) {
@@ -69,6 +73,7 @@ final class PeerEventHandler implements PeerListener {
         this.warmUp = periodicTasks.warmUp;
         this.clocks = clocks;
         this.streams = streams;
+        this.promises = promises;
         this.environment = environment;
         this.batchSender = batchSender;
         this.onRemoval = onRemoval;
@@ -83,8 +88,12 @@ final class PeerEventHandler implements PeerListener {
                 long nowNanos = environment.monotonicClock().nanoTime();
                 core.heartbeats.received(from, inner, nowNanos);
                 health.contacted(from, from.equals(core.leadership().leader()), nowNanos);
-                core.postInput(new RaftInput.Received(from, inner));
+                if (promises == null) {
+                    core.postInput(new RaftInput.Received(from, inner));
+                }
+                tellPromiseCheck(check -> check.received(from, inner));
             }
+            case PeerMessage.PromiseReport report -> tellPromiseCheck(check -> check.received(from, report));
             case PeerMessage.Forward forward -> core.post(() -> core.receivedBatches.received(from, forward));
             case PeerMessage.ForwardBulk bulk ->
                 core.post(() -> core.receivedBatches.received(from, bulk, core.bulkAdmission));
@@ -107,6 +116,12 @@ final class PeerEventHandler implements PeerListener {
             case PeerMessage.ClockQuery query -> clocks.answer(from, query);
             case PeerMessage.ClockReport report -> clocks.received(from, report);
             case PeerMessage.SnapshotTransfer snapshotTransfer -> snapshotManager.on(from, snapshotTransfer);
+        }
+    }
+
+    private void tellPromiseCheck(Consumer<PromiseCheck> event) {
+        if (promises instanceof PromiseCheck check) {
+            core.post(() -> event.accept(check));
         }
     }
 
@@ -146,11 +161,13 @@ final class PeerEventHandler implements PeerListener {
     @Override
     public void peerDown(MemberId peer) {
         core.postInput(new RaftInput.PeerDown(peer));
+        tellPromiseCheck(check -> check.peerDown(peer));
     }
 
     @Override
     public void accepted(MemberId peer, UUID directory) {
         clusterMembership.accepted(peer, directory);
+        tellPromiseCheck(check -> check.accepted(peer));
     }
 
     @Override

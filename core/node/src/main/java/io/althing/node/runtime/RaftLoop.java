@@ -6,6 +6,7 @@ import io.althing.node.environment.Cancellable;
 import io.althing.node.environment.Environment;
 import io.althing.node.environment.PeerMessage;
 import io.althing.node.metrics.HeartbeatRoundTrips;
+import io.althing.node.recovery.DivergedHistory;
 import io.althing.node.request.BulkAdmission;
 import io.althing.node.request.PendingBatch;
 import io.althing.node.request.ReadIndexQueue;
@@ -34,10 +35,6 @@ import org.jspecify.annotations.Nullable;
 final class RaftLoop {
     /// How often request deadlines and periodic tasks are checked.
     private static final long TICK_NANOS = 100_000_000L;
-
-    private static final String HISTORY_DIFFERS = "the leader lacks committed writes that this member has. This member"
-            + " stops, because its data may be their last copy: see \"When the leader lacks committed writes\" in"
-            + " docs/operate/members.md";
 
     /// Receives the effects that other parts of the member execute.
     interface EffectHandler {
@@ -238,7 +235,7 @@ final class RaftLoop {
     private void report(RaftEvent raftEvent) {
         effectHandler.report(raftEvent);
         if (raftEvent instanceof RaftEvent.HistoryDiffers) {
-            environment.fatalErrorHandler().rejectedByPeers(HISTORY_DIFFERS);
+            environment.fatalErrorHandler().rejectedByPeers(DivergedHistory.CERTAIN);
         }
     }
 

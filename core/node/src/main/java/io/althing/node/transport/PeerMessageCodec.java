@@ -48,6 +48,7 @@ public final class PeerMessageCodec {
     private static final int SKIP_REPORT = 42;
     private static final int WARMTH_REPORT = 43;
     private static final int STREAM_FRAME = 44;
+    private static final int PROMISE_REPORT = 45;
 
     /// The position in this list is the code of a state.
     private static final List<Warmth.State> WARMTH_STATES =
@@ -114,6 +115,7 @@ public final class PeerMessageCodec {
                                 .writeInt(module)
                                 .writeLong(sequence),
                         payload);
+            case PeerMessage.PromiseReport report -> PromiseReportCodec.encode(report, out.writeByte(PROMISE_REPORT));
             case PeerMessage.SnapshotTransfer transfer -> encodeTransfer(transfer, out);
         }
     }
@@ -218,6 +220,7 @@ public final class PeerMessageCodec {
             case WARMTH_REPORT ->
                 new PeerMessage.WarmthReport(WARMTH_STATES.get(in.readUnsignedByte()), in.readBoolean());
             case STREAM_FRAME -> new PeerMessage.StreamFrame(in.readLong(), in.readInt(), in.readLong(), readBytes(in));
+            case PROMISE_REPORT -> PromiseReportCodec.decode(in);
             case CLOCK_QUERY -> readQuery(in);
             case CLOCK_REPORT ->
                 new PeerMessage.ClockReport(

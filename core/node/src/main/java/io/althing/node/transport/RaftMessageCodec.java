@@ -20,6 +20,8 @@ final class RaftMessageCodec {
     private static final int READ_INDEX_REQUEST = 8;
     private static final int READ_INDEX_REPLY = 9;
     private static final int COMMITTED = 10;
+    private static final int BARRIER_REQUEST = 11;
+    private static final int BARRIER_REPLY = 12;
     private static final int ENTRY_HEAD_BYTES = 8 + 8 + 1 + 4;
 
     private RaftMessageCodec() {}
@@ -59,6 +61,10 @@ final class RaftMessageCodec {
                 head(out, READ_INDEX_REQUEST, term).writeLong(readId);
             case RaftMessage.ReadIndexReply(var term, var readId, var index) ->
                 head(out, READ_INDEX_REPLY, term).writeLong(readId).writeLong(index);
+            case RaftMessage.BarrierRequest(var term, var barrierId) ->
+                head(out, BARRIER_REQUEST, term).writeLong(barrierId);
+            case RaftMessage.BarrierReply(var term, var barrierId, var index) ->
+                head(out, BARRIER_REPLY, term).writeLong(barrierId).writeLong(index);
         }
     }
 
@@ -77,6 +83,8 @@ final class RaftMessageCodec {
             case TIMEOUT_NOW -> new RaftMessage.TimeoutNow(term);
             case READ_INDEX_REQUEST -> new RaftMessage.ReadIndexRequest(term, in.readLong());
             case READ_INDEX_REPLY -> new RaftMessage.ReadIndexReply(term, in.readLong(), in.readLong());
+            case BARRIER_REQUEST -> new RaftMessage.BarrierRequest(term, in.readLong());
+            case BARRIER_REPLY -> new RaftMessage.BarrierReply(term, in.readLong(), in.readLong());
             default -> throw new IllegalArgumentException("unknown message kind: " + kind);
         };
     }

@@ -11,6 +11,9 @@ import io.althing.node.environment.PeerMessage;
 import io.althing.node.environment.PeerMessage.FileInfo;
 import io.althing.node.environment.PeerMessage.SnapshotAckStatus;
 import io.althing.node.environment.PeerMessage.SnapshotStatus;
+import io.althing.node.environment.RunPromise;
+import io.althing.node.environment.Standing;
+import io.althing.raft.Promise;
 import io.althing.raft.RaftMessage;
 import io.althing.raft.log.EntryKind;
 import io.althing.raft.log.LogEntry;
@@ -85,6 +88,11 @@ class PeerMessageCodecTest {
     }
 
     /// A random message of each kind.
+    private PeerMessage promiseReport(Standing standing) {
+        var own = new RunPromise(number(), -number(), new Promise(number(), true, number()));
+        return new PeerMessage.PromiseReport(number(), -number(), true, own, RunPromise.NONE, standing);
+    }
+
     private List<PeerMessage> oneOfEach() {
         List<RaftMessage> consensus = List.of(
                 new RaftMessage.VoteRequest(number(), position(), random.nextBoolean(), random.nextBoolean()),
@@ -94,6 +102,8 @@ class PeerMessageCodecTest {
                 new RaftMessage.HeartbeatReply(number(), number()),
                 new RaftMessage.Committed(number(), number()),
                 new RaftMessage.TimeoutNow(number()),
+                new RaftMessage.BarrierRequest(number(), -number()),
+                new RaftMessage.BarrierReply(number(), -number(), number()),
                 new RaftMessage.ReadIndexRequest(number(), number()),
                 new RaftMessage.ReadIndexReply(number(), number(), -1));
         List<PeerMessage> all = new ArrayList<>();
@@ -112,6 +122,9 @@ class PeerMessageCodecTest {
                 new PeerMessage.SkipQuery(new ApplyStep(5, 1, -7, 0, 0)),
                 new PeerMessage.SkipReport(new ApplyStep(5, 1, 7, 200, -3), SkipState.SKIPS_AFTER_RESTART),
                 new PeerMessage.DiskReport(3),
+                promiseReport(new Standing.Intact()),
+                promiseReport(new Standing.Abstaining()),
+                promiseReport(new Standing.VotedSince(position())),
                 new PeerMessage.StreamFrame(1, 2, 3, new byte[] {4}),
                 new PeerMessage.WarmthReport(Warmth.State.STOPPING, true),
                 new PeerMessage.ClockQuery(1, -2),

@@ -90,6 +90,9 @@ final class TranscriptCommands {
         commands.put(
                 "restart", arguments -> arguments.ids().forEach(id -> cluster().restart(id.value())));
         commands.put(
+                "abstain",
+                arguments -> cluster().step(arguments.number(0), new RaftInput.Abstain(arguments.number(1))));
+        commands.put(
                 "unreachable",
                 arguments -> cluster().step(arguments.number(0), new RaftInput.Unreachable(arguments.id(1))));
         commands.put(

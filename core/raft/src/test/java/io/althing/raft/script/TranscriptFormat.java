@@ -41,6 +41,9 @@ final class TranscriptFormat {
             case RaftMessage.ReadIndexRequest(var term, var readId) -> "read-index? term " + term + " read " + readId;
             case RaftMessage.ReadIndexReply(var term, var readId, var index) ->
                 "read-index term " + term + " read " + readId + " at " + index;
+            case RaftMessage.BarrierRequest(var term, var id) -> "barrier? term " + term + " id " + id;
+            case RaftMessage.BarrierReply(var term, var id, var index) ->
+                "barrier term " + term + " id " + id + " at " + index;
         };
     }
 

@@ -9,6 +9,7 @@ import io.althing.store.engine.Engine;
 import io.althing.store.engine.RocksDbDirectory;
 import io.althing.testkit.TestCluster;
 import io.althing.testkit.process.ChildProgram;
+import io.althing.testkit.process.FileTrees;
 import io.althing.testkit.process.Polling;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.api.ClusterGrpc;
@@ -186,6 +187,26 @@ class RepairTest {
                 cluster.url(other).substring(7));
         assertThat(output).contains("takes the place of");
         assertRejoins(victim);
+    }
+
+    @Test
+    void aLeaderThatReturnsWithAnOldCopyOfItsDirectoryRejoinsByItself() throws Exception {
+        write(10);
+        int victim = cluster.leader();
+        Path copy = root.resolve("old-copy");
+        cluster.kill(victim);
+        FileTrees.copy(cluster.directory(victim), copy);
+        assertRejoins(victim);
+        write(10);
+        cluster.awaitEqualStates();
+        cluster.kill(victim);
+        FileTrees.delete(cluster.directory(victim));
+        Files.move(copy, cluster.directory(victim));
+
+        assertRejoins(victim);
+
+        Polling.await("the end of the abstention", () -> cluster.logs().contains("event=rejoined"));
+        assertThat(Files.readString(cluster.log(victim))).contains("event=old_data_noticed");
     }
 
     private static String logOfRefusal(int victim) throws IOException {

@@ -1,15 +1,23 @@
 package io.althing.simulation.check;
 
+import io.althing.node.environment.PeerMessage;
 import io.althing.raft.Raft;
+import io.althing.raft.RaftMessage;
 import io.althing.raft.RaftRole;
+import io.althing.raft.log.EntryKind;
+import io.althing.raft.log.LogPosition;
+import io.althing.raft.membership.MemberId;
 import io.althing.simulation.cluster.SimMember;
+import io.althing.simulation.cluster.SimNetwork;
 import io.althing.simulation.cluster.SimScheduler;
 import io.althing.store.cluster.AppliedPosition;
 import io.althing.store.module.ClusterTime;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// appended the entries. The checks of features use the steady time, and this check extends their
 /// results to the true time. It allows only for the speed of the monotonic clocks, and for rounding
 /// to a millisecond.
-public final class DurationCheck {
+public final class DurationCheck implements SimNetwork.Observer {
     private static final double NANOS_PER_MILLI = 1e6;
 
     /// The true time between two entries whose timestamps are remembered.
@@ -37,6 +45,9 @@ public final class DurationCheck {
     /// For each term, the true time at which the leader's log reached each length.
     private final Map<Long, TreeMap<Long, Long>> appendedNanos = new TreeMap<>();
 
+    /// The empty entries that leaders have sent, which include the barriers of members that abstain.
+    private final Set<LogPosition> emptyEntries = new HashSet<>();
+
     private final List<Stamp> samples = new ArrayList<>();
 
     /// The entry at which the durations begin that are closest to ending early.
@@ -49,6 +60,15 @@ public final class DurationCheck {
     public DurationCheck(SimScheduler scheduler, double clockDrift) {
         this.scheduler = scheduler;
         this.clockDrift = clockDrift;
+    }
+
+    @Override
+    public void sent(MemberId from, MemberId to, PeerMessage message) {
+        if (message instanceof PeerMessage.Consensus(RaftMessage.AppendRequest request)) {
+            request.entries().stream()
+                    .filter(entry -> entry.kind() == EntryKind.NOOP)
+                    .forEach(entry -> emptyEntries.add(entry.position()));
+        }
     }
 
     /// Checks a member after each event in which it has run.
@@ -64,9 +84,10 @@ public final class DurationCheck {
             return;
         }
         checkedIndex = applied.index();
-        // Skip the entries without a time: the first entry of a term, and changes of the configuration.
-        boolean hasTime =
-                applied.index() > appended.firstKey() && Arrays.equals(configuration, applied.configuration());
+        // Skip the entries without a time: the first entry of a term, barriers, and changes of the configuration.
+        boolean hasTime = applied.index() > appended.firstKey()
+                && Arrays.equals(configuration, applied.configuration())
+                && !emptyEntries.contains(new LogPosition(applied.term(), applied.index()));
         configuration = applied.configuration();
         var seen = appended.ceilingEntry(applied.index());
         ClusterTime time = member.member().store().time();

@@ -146,6 +146,11 @@ public final class MembershipCheck implements SimNetwork.Observer {
     }
 
     @Override
+    public void reverted(MemberId member) {
+        started(member, true);
+    }
+
+    @Override
     public void peerLearned(MemberId one, MemberId other, UUID directory) {
         directories.put(new KnownPeer(one, other), directory);
     }

@@ -23,6 +23,7 @@ import java.util.TreeSet;
 /// - A member keeps every entry that it has acknowledged until it sees a later term (§5.3).
 /// - A leader counts replicas only to commit entries of its own term (§5.4.2).
 /// - A leader is elected by a majority.
+/// - A member abstains if, and only if, it has started on an old copy of its disk.
 public final class RaftSafetyCheck implements SimNetwork.Observer {
     /// Founding members start in this term without an election.
     private static final long FOUNDING_TERM = 1;
@@ -60,6 +61,14 @@ public final class RaftSafetyCheck implements SimNetwork.Observer {
 
     /// The terms in which a candidate has requested a member's vote.
     private final Map<Question, SortedSet<Long>> asked = new HashMap<>();
+
+    /// The votes that members have forgotten in an old copy of their disk.
+    private final Set<Ballot> forgotten = new HashSet<>();
+
+    private final Set<MemberId> reverted = new HashSet<>();
+
+    /// The members with an old copy for which no leader has committed a barrier yet.
+    private final Set<MemberId> abstaining = new HashSet<>();
 
     private final Set<Long> led = new HashSet<>();
 
@@ -102,8 +111,24 @@ public final class RaftSafetyCheck implements SimNetwork.Observer {
             case RaftMessage.AppendRequest request -> lead(new LeaderTerm(from, request.term()), request);
             case RaftMessage.AppendReply reply
             when reply.isAccepted() -> acknowledge(from, reply.term(), reply.matchIndex());
+            case RaftMessage.BarrierRequest _ ->
+                Checks.require(
+                        reverted.contains(from) || damaged.contains(from),
+                        () -> "member " + from + " abstains without a reason");
+            case RaftMessage.BarrierReply _ -> abstaining.remove(to);
             default -> {}
         }
+    }
+
+    /// A member with an old copy need not remember its promises, but it may make no new ones until a
+    /// leader has let it rejoin.
+    @Override
+    public void reverted(MemberId member) {
+        votes.keySet().stream().filter(ballot -> ballot.voter.equals(member)).forEach(forgotten::add);
+        terms.remove(member);
+        acknowledged.remove(member);
+        reverted.add(member);
+        abstaining.add(member);
     }
 
     /// Returns whether the sender must still know the message's term after a restart. This holds
@@ -123,7 +148,8 @@ public final class RaftSafetyCheck implements SimNetwork.Observer {
             damaged.add(member);
             return;
         }
-        MemberId vote = votes.get(new Ballot(member, status.term()));
+        Ballot ballot = new Ballot(member, status.term());
+        MemberId vote = forgotten.contains(ballot) ? null : votes.get(ballot);
         Checks.require(
                 vote == null || vote.equals(status.vote()),
                 () -> "member " + member + " has voted for " + vote + " and starts without that vote: " + status);
@@ -175,7 +201,7 @@ public final class RaftSafetyCheck implements SimNetwork.Observer {
                 == asked.getOrDefault(new Question(candidate, voter), new TreeSet<>(Set.of(term)))
                         .first();
         Ballot ballot = new Ballot(voter, term);
-        boolean isLogTheSame = Objects.equals(endsAtVote.get(ballot), ends.get(voter));
+        boolean isLogTheSame = !forgotten.contains(ballot) && Objects.equals(endsAtVote.get(ballot), ends.get(voter));
         Checks.require(
                 !isFirstQuestion || led.contains(term) || !isLogTheSame || !candidate.equals(votes.get(ballot)),
                 () -> "member " + voter + " has voted for " + candidate + " in term " + term + " and refuses it now");
@@ -183,6 +209,10 @@ public final class RaftSafetyCheck implements SimNetwork.Observer {
 
     private void vote(MemberId voter, long term, MemberId candidate) {
         Ballot ballot = new Ballot(voter, term);
+        Checks.require(!abstaining.contains(voter), () -> "member " + voter + " votes on an old copy of its disk");
+        if (forgotten.remove(ballot)) {
+            votes.remove(ballot);
+        }
         MemberId before = votes.putIfAbsent(ballot, candidate);
         LogPosition end = ends.get(voter);
         if (before == null && end != null) {
@@ -194,6 +224,9 @@ public final class RaftSafetyCheck implements SimNetwork.Observer {
     }
 
     private void acknowledge(MemberId follower, long term, long index) {
+        Checks.require(
+                !abstaining.contains(follower),
+                () -> "member " + follower + " acknowledges entries on an old copy of its disk");
         Acknowledgement before = acknowledged.get(follower);
         boolean isLess = before != null && before.term == term && before.index >= index;
         if (!isLess) {

@@ -2,6 +2,7 @@ package io.althing.simulation.cluster;
 
 import io.althing.simulation.run.TraceListener.TraceKind;
 import io.althing.simulation.script.ScheduledFault;
+import io.althing.simulation.script.SimFaultKind;
 import io.althing.simulation.script.SimulationScript;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +29,7 @@ public final class FaultInjector {
     private final NetworkPartitions networkPartitions;
     private final MembershipFaults changes;
     private final JournalEndFaults journalEnds;
+    private final OldCopyFaults oldCopies;
     private final SortedMap<String, Long> done = new TreeMap<>();
     private int destroyed;
     private boolean isStopped;
@@ -41,6 +43,16 @@ public final class FaultInjector {
         this.networkPartitions = new NetworkPartitions(cluster, this::say);
         this.changes = new MembershipFaults(simScheduler, cluster, this::say, () -> isStopped);
         this.journalEnds = new JournalEndFaults(simScheduler, cluster, this::say, () -> isStopped);
+        this.oldCopies = new OldCopyFaults(simScheduler, cluster, this::say, this::mayRevert);
+    }
+
+    private boolean mayRevert(SimMember victim) {
+        boolean isAllowed = !isStopped && !isTooMuch() && isIntact(victim);
+        if (isAllowed) {
+            destroyed++;
+            done.merge(SimFaultKind.OLD_COPY.name(), 1L, Long::sum);
+        }
+        return isAllowed;
     }
 
     public SortedMap<String, Long> done() {
@@ -63,7 +75,7 @@ public final class FaultInjector {
     public void healMajority(RandomGenerator random) {
         isStopped = true;
         List<SimMember> core = new ArrayList<>(cluster.usableMembers());
-        core.removeIf(each -> each.disk.isDamaged());
+        core.removeIf(each -> each.disk.isDamaged() || each.hasOldCopy());
         // After a membership change, heal all undamaged members. The configuration may have shrunk, so any of them
         // may be needed for a majority.
         int spare = changes.hasAny() ? 0 : core.size() - (cluster.size() / 2 + 1);
@@ -145,6 +157,11 @@ public final class FaultInjector {
                     return victim.disk.loseFile();
                 });
             case DAMAGE_END -> journalEnds.schedule(victim, amount);
+            case OLD_COPY -> {
+                // The fault counts when the copy is put back.
+                oldCopies.schedule(victim, amount);
+                yield false;
+            }
             case TRANSFER ->
                 cluster.leader().map(leader -> transfer(leader, victim, amount)).orElse(false);
             case RECONFIGURE ->
@@ -308,7 +325,7 @@ public final class FaultInjector {
     }
 
     private boolean isIntact(SimMember member) {
-        return !member.isUnusable() && !member.disk.isDamaged() && isKnown(member);
+        return !member.isUnusable() && !member.disk.isDamaged() && !member.hasOldCopy() && isKnown(member);
     }
 
     private boolean damage(SimMember victim, String what, BiPredicate<SimFile, RandomGenerator> how) {

@@ -36,8 +36,8 @@ public enum MessageKind {
         return switch (raftMessage) {
             case RaftMessage.VoteRequest request -> VOTE_REQUEST;
             case RaftMessage.VoteReply reply -> VOTE;
-            case RaftMessage.AppendRequest request -> ENTRIES;
-            case RaftMessage.AppendReply reply -> ACKNOWLEDGEMENT;
+            case RaftMessage.AppendRequest _, RaftMessage.BarrierReply _ -> ENTRIES;
+            case RaftMessage.AppendReply _, RaftMessage.BarrierRequest _ -> ACKNOWLEDGEMENT;
             case RaftMessage.Heartbeat _, RaftMessage.HeartbeatReply _, RaftMessage.Committed _ -> HEARTBEAT_REPLY;
             case RaftMessage.TimeoutNow timeoutNow -> VOTE_REQUEST;
             case RaftMessage.ReadIndexRequest _, RaftMessage.ReadIndexReply _ -> READ_INDEX;

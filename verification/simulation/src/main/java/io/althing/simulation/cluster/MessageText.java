@@ -26,6 +26,8 @@ final class MessageText {
             case PeerMessage.StreamFrame frame -> "stream frame " + frame.sequence();
             case PeerMessage.WarmthReport(var state, var isBusy) ->
                 "says that it is " + state + (isBusy ? ", and busy" : "");
+            case PeerMessage.PromiseReport report ->
+                "has promised " + report.own() + ", is " + report.standing() + ", and remembers " + report.remembered();
             case PeerMessage.SkipQuery(var step) -> "asks whether the command " + step + " blocks you";
             case PeerMessage.SkipReport(var step, var state) -> "says of the command " + step + ": " + state;
             case PeerMessage.HealthQuery query -> "asks which members are healthy";
@@ -71,6 +73,8 @@ final class MessageText {
             case RaftMessage.HeartbeatReply(var term, var round) -> "follows in term " + term;
             case RaftMessage.Committed(var term, var commitIndex) ->
                 "leader of term " + term + ": committed is " + commitIndex;
+            case RaftMessage.BarrierRequest _ -> "abstains, and asks for an entry that is committed without it";
+            case RaftMessage.BarrierReply reply -> "has committed index " + reply.index() + " without you";
             case RaftMessage.TimeoutNow(var term) -> "take over from me, the leader of term " + term;
             case RaftMessage.ReadIndexRequest(var term, var id) -> "asks the leader how far a read must see";
             case RaftMessage.ReadIndexReply(var term, var id, var index) ->

@@ -113,7 +113,7 @@ public final class SimCluster {
                         new MemberOptions.WarmUp(Duration.ofMillis(simConditions.warmUpMillis()), 1)),
                 new MemberOptions.Snapshots(
                         simConditions.flushEntries(), simConditions.catchUpEntries(), SNAPSHOT_BYTES_PER_SECOND),
-                new MemberOptions.StateCheck(Duration.ofSeconds(5), false),
+                new MemberOptions.StateCheck(Duration.ofSeconds(5), false, !simConditions.withoutPromiseCheck()),
                 RECORD_BYTES_MAX / 2,
                 featureLevel,
                 List.of());

@@ -78,6 +78,8 @@ public final class SimMember {
     private int lives;
     private boolean hasStarted;
     private boolean isLeaving;
+    private boolean mayStop;
+    private boolean hasOldCopy;
     private long wallErrorMillis;
 
     /// The error that a fault has added to the wall clock.
@@ -377,6 +379,36 @@ public final class SimMember {
         home = image.store.copy();
     }
 
+    /// Stops the machine, and puts its disk back to an image, as the revert of a virtual machine does.
+    void revert(DiskImage image) {
+        crash(CrashPolicy.ALL);
+        load(image);
+        hasOldCopy = true;
+        note("finds an old copy on its disk");
+        network.reverted(id);
+    }
+
+    /// Returns whether the machine has ever been reverted.
+    boolean hasOldCopy() {
+        return hasOldCopy;
+    }
+
+    /// Lets the member stop with advice for the operator, without failing the run.
+    void allowStop() {
+        mayStop = true;
+    }
+
+    /// Returns the message with which the member has stopped for good, or null if it has not.
+    @Nullable
+    String stopReason() {
+        return outOfOrder;
+    }
+
+    /// Returns the options of the member's latest start.
+    MemberOptions options() {
+        return options.apply(lives);
+    }
+
     /// Returns the stores that full copies have replaced on this machine.
     public List<MemoryDirectory> replacedStores() {
         return home.replaced();
@@ -421,6 +453,9 @@ public final class SimMember {
     private final class SimHalt implements FatalErrorHandler {
         @Override
         public void halt(String reason, @Nullable Throwable cause) {
+            if (mayStop && cause instanceof CorruptDataException) {
+                throw new Halted(reason, null);
+            }
             throw new Halted(reason, cause == null ? new AssertionError(reason) : cause);
         }
 
@@ -431,7 +466,7 @@ public final class SimMember {
 
         @Override
         public void rejectedByPeers(String reason) {
-            if (!disk.isDamaged() && !isLeaving) {
+            if (!disk.isDamaged() && !isLeaving && !mayStop) {
                 throw new AssertionError("member " + id + " is rejected by its peers without a reason: " + reason);
             }
             throw new Halted(reason, null);

@@ -44,10 +44,18 @@ public final class SimNetwork {
 
     public SimNetwork(SimScheduler simScheduler, LinkConditions conditions, List<Observer> observers) {
         this.scheduler = simScheduler;
-        this.observers = List.copyOf(observers);
+        this.observers = new ArrayList<>(observers);
         this.random = simScheduler.randomness().of("network", 0);
         this.faults = new SimLinkFaults(simScheduler);
         this.conditions = conditions;
+    }
+
+    void reverted(MemberId member) {
+        observers.forEach(each -> each.reverted(member));
+    }
+
+    void observe(Observer observer) {
+        observers.add(observer);
     }
 
     public void conditions(LinkConditions next) {
@@ -62,6 +70,9 @@ public final class SimNetwork {
         default void peerLearned(MemberId one, MemberId other, UUID directory) {}
 
         default void admitted(MemberId by, MemberId dialler, UUID directory) {}
+
+        /// Called when the disk of a member is put back to an old copy.
+        default void reverted(MemberId member) {}
     }
 
     /// Returns whether member `one` has durably stored the id of the data directory of member

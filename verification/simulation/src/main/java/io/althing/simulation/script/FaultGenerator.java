@@ -107,6 +107,28 @@ final class FaultGenerator {
         if (random.nextInt(5) == 0) {
             damagedEnds();
         }
+        // A shrunken configuration may have no majority without the member that has an old copy.
+        boolean changesMembers =
+                scheduledFaults.stream().anyMatch(each -> each.simFaultKind() == SimFaultKind.RECONFIGURE);
+        if (!simConditions.withoutPromiseCheck() && !changesMembers) {
+            oldCopies();
+        }
+    }
+
+    /// Adds faults that put old copies of disks back. A third of the copies are of an isolated leader, and
+    /// so end with entries that are never committed.
+    private void oldCopies() {
+        for (long atNanos = random.nextLong(500, 2_000) * MILLI;
+                atNanos < simConditions.safetyNanos();
+                atNanos += random.nextLong(500, 3_000) * MILLI) {
+            if (random.nextInt(3) == 0) {
+                add(atNanos, SimFaultKind.ISOLATE_LEADER, 1);
+                add(atNanos + simConditions.electionMillis() * MILLI / 2, SimFaultKind.OLD_COPY, 0);
+                add(atNanos + 3L * simConditions.electionMillis() * MILLI, SimFaultKind.HEAL, 1);
+            } else {
+                add(atNanos, SimFaultKind.OLD_COPY, random.nextInt(simConditions.members()) + 1);
+            }
+        }
     }
 
     /// Adds faults that damage the end of journals. Before half of them the links are cut, so that
@@ -155,6 +177,7 @@ final class FaultGenerator {
                     || simFaultKind == SimFaultKind.SLOW_LEASES
                     || simFaultKind == SimFaultKind.CLOCK_JUMP
                     || simFaultKind == SimFaultKind.DAMAGE_END
+                    || simFaultKind == SimFaultKind.OLD_COPY
                     || (simFaultKind.isDamage() ? !hasDamage : hasDamage && simFaultKind == SimFaultKind.RECONFIGURE);
             if (!isExcluded && random.nextBoolean()) {
                 drawn.add(simFaultKind);
@@ -181,6 +204,7 @@ final class FaultGenerator {
             // At least half of these isolations happen when entries are sent, most often the first entries of a new
             // leader.
             case ISOLATE_ON_SEND -> onSend(2);
+            case OLD_COPY -> random.nextLong(2_000);
             case LOSE_KIND -> random.nextLong(100, 3_000) * 8 + random.nextInt(8);
             case CLOG -> random.nextLong(100, 4_000) * 8 + random.nextInt(simConditions.members());
             default -> random.nextInt(AMOUNT_MAX);

@@ -36,6 +36,8 @@ import java.util.random.RandomGenerator;
 /// @param warmUpMillis how long a member warms up after each start; 0 for no warm-up
 /// @param diskBytes the size of each member's disk, which a foreign file then fills; 0 for disks
 ///     without a limit, as in all generated scripts
+/// @param withoutPromiseCheck whether members do without the reports by which they notice old copies
+///     of their disks. Older scripts and low seeds do, because the reports would shift their events
 public record SimConditions(
         int members,
         int clients,
@@ -69,7 +71,8 @@ public record SimConditions(
         int taskHosts,
         int stackClients,
         int warmUpMillis,
-        long diskBytes) {
+        long diskBytes,
+        boolean withoutPromiseCheck) {
     private static final long MILLI = 1_000_000;
 
     /// Generates random conditions.
@@ -77,7 +80,8 @@ public record SimConditions(
     /// @param isLate whether the run may include the workloads for Kubernetes, Redis, tasks and
     ///     stacks
     /// @param mayWarmUp whether the members of the run may have a warm-up
-    static SimConditions draw(RandomGenerator random, boolean isLate, boolean mayWarmUp) {
+    /// @param checksPromises whether the members of the run notice old copies of their disks
+    static SimConditions draw(RandomGenerator random, boolean isLate, boolean mayWarmUp, boolean checksPromises) {
         LinkConditions link = new LinkConditions(
                 random.nextLong(50_000, 5 * MILLI),
                 random.nextLong(50_000, 20 * MILLI),
@@ -118,7 +122,8 @@ public record SimConditions(
                 isLate && random.nextInt(6) == 0 ? 3 : 0,
                 isLate && random.nextInt(6) == 0 ? 3 : 0,
                 mayWarmUp && random.nextInt(4) > 0 ? random.nextInt(1_000, 5_000) : 0,
-                0);
+                0,
+                !checksPromises);
     }
 
     private static double some(RandomGenerator random, double max) {

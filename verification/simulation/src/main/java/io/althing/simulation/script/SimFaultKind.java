@@ -80,7 +80,11 @@ public enum SimFaultKind {
     RECONFIGURE,
     /// Sets the wall clock of a machine `amount` hours ahead, or behind if the amount is odd. The
     /// error survives restarts. The amount 0 corrects the clock again.
-    CLOCK_JUMP;
+    CLOCK_JUMP,
+
+    /// Copies the member's disk now, and later starts the member on that copy. That happens once all
+    /// other members have heard of a promise that the copy lacks, and `amount` milliseconds have passed.
+    OLD_COPY;
 
     private static final Set<SimFaultKind> DAMAGE =
             EnumSet.of(WIPE, WIPE_ON_ACKNOWLEDGEMENT, BIT_FLIP, READ_ERROR, LOSE_FILE, MISDIRECTED_WRITE);

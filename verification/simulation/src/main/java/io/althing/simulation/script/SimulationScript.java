@@ -16,6 +16,10 @@ public record SimulationScript(long seed, SimConditions simConditions, List<Sche
     /// The first seed whose members may have a warm-up, for the same reason.
     public static final long FIRST_WARM_UP_SEED = 4_000;
 
+    /// The first seed whose members check each other's promises, as real members do, and may return
+    /// with an old copy of their disk.
+    public static final long FIRST_OLD_COPY_SEED = 10_000;
+
     public SimulationScript {
         scheduledFaults = List.copyOf(scheduledFaults);
     }
@@ -23,8 +27,11 @@ public record SimulationScript(long seed, SimConditions simConditions, List<Sche
     /// Generates the script for a seed.
     public static SimulationScript draw(long seed) {
         Randomness randomness = new Randomness(seed);
-        SimConditions simConditions =
-                SimConditions.draw(randomness.of("conditions", 0), seed >= FIRST_LATE_SEED, seed >= FIRST_WARM_UP_SEED);
+        SimConditions simConditions = SimConditions.draw(
+                randomness.of("conditions", 0),
+                seed >= FIRST_LATE_SEED,
+                seed >= FIRST_WARM_UP_SEED,
+                seed >= FIRST_OLD_COPY_SEED);
         RandomGenerator early = randomness.of("early wipe", 0);
         List<ScheduledFault> faults = early.nextInt(EARLY_WIPES) == 0
                 ? FaultGenerator.drawEarlyWipe(early, simConditions)

@@ -135,6 +135,11 @@ class ModuleMutantsTest {
     }
 
     @Test
+    void theChecksOfOldCopiesNoticeEachBug() throws ReflectiveOperationException {
+        assertThat(unnoticed("copy-", 7, OldCopySimulationTest.class, "run")).isEmpty();
+    }
+
+    @Test
     void theModelOfTeamsNoticesEachBug() throws ReflectiveOperationException {
         assertThat(unnoticed("team-", 10, TeamSimulationTest.class, "run")).isEmpty();
     }
@@ -159,7 +164,7 @@ class ModuleMutantsTest {
                 .isEqualTo(MUTANTS)
                 .allMatch(mutant -> mutant.name()
                         .matches("(actor|reference|configuration|transaction|messaging"
-                                + "|consul|group|healing|keys|kubernetes|redis|repetition|replay|resolve"
+                                + "|consul|copy|group|healing|keys|kubernetes|redis|repetition|replay|resolve"
                                 + "|sides|stack|standby|step|team)-.*"));
     }
 

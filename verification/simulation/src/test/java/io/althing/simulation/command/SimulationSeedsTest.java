@@ -63,6 +63,8 @@ class SimulationSeedsTest {
         assertThat(totals.faults())
                 .as("every kind of fault was injected")
                 .containsOnlyKeys(Arrays.stream(SimFaultKind.values())
+                        // Only later seeds have this fault: see OldCopySimulationTest.
+                        .filter(kind -> kind != SimFaultKind.OLD_COPY)
                         .map(SimFaultKind::name)
                         .toArray(String[]::new));
         assertThat(totals.marks().size()).as("rare states").isGreaterThan(60);

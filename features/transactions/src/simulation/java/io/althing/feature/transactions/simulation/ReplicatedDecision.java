@@ -83,7 +83,8 @@ public final class ReplicatedDecision {
                 0,
                 0,
                 0,
-                0);
+                0,
+                true);
         this.cluster = new SimCluster(scheduler, conditions, List.of());
         var recorder = new RequestRecorder(scheduler, cluster, 0);
         this.members = new ClusterTransactions(scheduler, cluster, recorder, 0);

@@ -1,0 +1,22 @@
+package io.althing.node.recovery;
+
+/// The messages with which a member stops because its data may be the last copy of acknowledged
+/// writes.
+public final class DivergedHistory {
+    private static final String ADVICE = ". This member stops and keeps its data, which may be the last copy of those"
+            + " writes. Run `althing ctl history compare` with its data directory, and see \"When the leader lacks"
+            + " committed writes\" in docs/operate/members.md";
+
+    /// The member has compared its committed entries with the leader's log.
+    public static final String CERTAIN = "the leader lacks committed writes that this member has" + ADVICE;
+
+    private DivergedHistory() {}
+
+    /// Returns the message for a member that knows only that an election was unsafe.
+    ///
+    /// @param peer the name of the member that has voted after it had forgotten writes
+    static String possible(String peer) {
+        return "member " + peer + " has voted on an old copy of its data directory, so the leader may lack writes"
+                + " that this member has" + ADVICE;
+    }
+}
