@@ -10,6 +10,7 @@ import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.RangePermission.Access;
 import io.althing.store.auth.User;
 import io.althing.store.auth.UserLimits;
+import io.althing.store.auth.UserLogins;
 import io.althing.store.auth.UserRole;
 import io.althing.store.command.CommandFields;
 import io.althing.store.data.ByteReader;
@@ -25,7 +26,8 @@ final class AuthRecords {
     private static final int OPTIONS_NO_PASSWORD = 1;
 
     // Field numbers that only Althing's snapshots use, and that etcd ignores. LIMITS belongs to a user or a role,
-    // DERIVATION and FEATURE_PERMISSIONS to a role, and ACCOUNT to a key-value pair.
+    // DERIVATION and FEATURE_PERMISSIONS to a role, LOGINS to a user, and ACCOUNT to a key-value pair.
+    private static final int LOGINS = 1004;
     private static final int FEATURE_PERMISSIONS = 1003;
     private static final int DERIVATION = 1002;
     private static final int LIMITS = 1001;
@@ -47,25 +49,40 @@ final class AuthRecords {
                     OPTIONS_NO_PASSWORD, Field.newBuilder().addVarint(1).build());
         }
         var field = Field.newBuilder().addLengthDelimited(options.build().toByteString());
-        return out.setUnknownFields(fields(user.limits())
-                        .addField(USER_OPTIONS, field.build())
-                        .build())
-                .build()
-                .toByteArray();
+        var fields = fields(user.limits()).addField(USER_OPTIONS, field.build());
+        if (!user.logins().equals(UserLogins.NONE)) {
+            var encoded =
+                    ByteString.copyFrom(user.logins().write(new ByteWriter(256)).toByteArray());
+            fields.addField(
+                    LOGINS, Field.newBuilder().addLengthDelimited(encoded).build());
+        }
+        return out.setUnknownFields(fields.build()).build().toByteArray();
     }
 
     /// Decodes a user.
     ///
-    /// @param authRevision the user's tokens that were issued before this auth revision become
-    ///     invalid
+    /// @param authRevision the tokens of password logins before this auth revision become invalid.
+    ///     The user's stored tokens stay valid
     static User user(byte[] record, long authRevision) throws InvalidProtocolBufferException {
         var user = io.etcd.jetcd.api.User.parseFrom(record);
         return new User(
-                user.getName().toStringUtf8(),
-                user.getPassword().toStringUtf8(),
-                authRevision,
-                new TreeSet<>(user.getRolesList()),
-                limits(user.getUnknownFields()));
+                        user.getName().toStringUtf8(),
+                        user.getPassword().toStringUtf8(),
+                        authRevision,
+                        new TreeSet<>(user.getRolesList()),
+                        limits(user.getUnknownFields()))
+                .withLogins(logins(user.getUnknownFields()));
+    }
+
+    private static UserLogins logins(UnknownFieldSet fields) throws InvalidProtocolBufferException {
+        var encoded = fields.getField(LOGINS).getLengthDelimitedList();
+        try {
+            return encoded.isEmpty()
+                    ? UserLogins.NONE
+                    : UserLogins.read(new ByteReader(encoded.getLast().toByteArray()));
+        } catch (IllegalArgumentException e) {
+            throw new InvalidProtocolBufferException("the tokens of a user cannot be read", e);
+        }
     }
 
     static byte[] encode(UserRole userRole) {

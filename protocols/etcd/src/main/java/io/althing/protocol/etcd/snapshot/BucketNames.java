@@ -42,6 +42,7 @@ final class BucketNames {
 
     // Keys in the bucket `auth`.
     static final byte[] ALTHING_DELETED_NAMES = name("althingDeletedNames");
+    static final byte[] ALTHING_PERSON_DELETED = name("althingPersonDeleted");
     static final byte[] AUTH_ENABLED = name("authEnabled");
     static final byte[] AUTH_REVISION = name("authRevision");
 

@@ -314,7 +314,10 @@ public final class SnapshotReader {
                 deleted.put(in.readText(), in.readLong());
             }
         }
+        byte[] personDeleted = value(path, file, BucketNames.AUTH, BucketNames.ALTHING_PERSON_DELETED);
         // The key that signs tokens is not part of a snapshot: the first login creates a new one.
-        return new AuthState(isEnabled, revision, Bytes.EMPTY, users, userRoles).with(new DeletedNames(deleted));
+        return new AuthState(isEnabled, revision, Bytes.EMPTY, users, userRoles)
+                .with(new DeletedNames(deleted))
+                .withPersonDeletedAt(personDeleted == null ? 0 : new ByteReader(personDeleted).readLong());
     }
 }

@@ -168,6 +168,9 @@ public final class SnapshotWriter {
                     .forEach((name, millis) -> names.writeText(name).writeLong(millis));
             out.put(BucketNames.ALTHING_DELETED_NAMES, names.toByteArray());
         }
+        if (authState.personDeletedMillis() != 0) {
+            out.put(BucketNames.ALTHING_PERSON_DELETED, BucketNames.number(authState.personDeletedMillis()));
+        }
         out.put(BucketNames.AUTH_ENABLED, new byte[] {(byte) (authState.isEnabled() ? 1 : 0)});
         out.put(BucketNames.AUTH_REVISION, BucketNames.number(authState.revision()));
         out.bucket(BucketNames.AUTH_ROLES);

@@ -14,6 +14,7 @@ import io.althing.platform.feature.Features;
 import io.althing.platform.grpc.ByteStrings;
 import io.althing.store.Store;
 import io.althing.store.StoreImporter;
+import io.althing.store.auth.AccessToken;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.User;
 import io.althing.store.auth.UserLimit;
@@ -482,6 +483,33 @@ class SnapshotReaderTest {
                     .filteredOn(MemberRecord::hasStarted)
                     .hasSize(2);
             assertThat(restored.membership().featureLevel()).isEqualTo(testLevel);
+        }
+    }
+
+    @Test
+    void tokensAndWhatIsKnownOfSingleSignOnAreRestored() throws IOException {
+        var token = new AccessToken("prod", AccessToken.Kind.PROGRAM, Bytes.utf8("hash of prod"), Bytes.EMPTY, 1, 100);
+        var session =
+                new AccessToken("session-1", AccessToken.Kind.SESSION, Bytes.utf8("session hash"), Bytes.EMPTY, 5, 100);
+        try (Store original = Store.open(new MemoryDirectory().open(), StateMachineModules.NONE)) {
+            original.apply(
+                    1,
+                    1,
+                    List.of(
+                            new Command.RaiseFeatureLevel(FeatureLevel.SECOND),
+                            new AuthChange.AddUser("orders", ""),
+                            new AuthChange.AddToken("orders", token),
+                            new AuthChange.AddRole("reader"),
+                            new AuthChange.SignIn("sso.bob", "bob", List.of("reader"), session),
+                            new AuthChange.DeleteUser("sso.bob")));
+            original.publish();
+            assertThat(original.auth().personDeletedMillis()).isPositive();
+            try (Store restored = read(write(original))) {
+                assertThat(restored.auth().holderOf(token.id()).logins().tokens())
+                        .containsExactly(token);
+                assertThat(restored.auth().personDeletedMillis())
+                        .isEqualTo(original.auth().personDeletedMillis());
+            }
         }
     }
 
