@@ -21,7 +21,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Member processes that each run their own version.
+/// Member processes that each run their own version. They have a configuration file, as in
+/// production, and get the flag that holds the feature level beside it.
 final class VersionedCluster {
     static final String LEVEL = "althing_feature_level";
 
@@ -46,7 +47,7 @@ final class VersionedCluster {
         Arrays.fill(versions, Version.OLD);
         members = TestCluster.ofProcesses(Files.createDirectories(folder), size, "--warm-up=0")
                 .withToken(folder.getFileName().toString())
-                .withFlags(member -> versions[member] == Version.HELD_BACK
+                .withConfigFile(member -> versions[member] == Version.HELD_BACK
                         ? List.of("--feature-level-max=" + PreviousRelease.FEATURE_LEVEL)
                         : List.of())
                 .withCommand(member -> (versions[member] == Version.OLD ? old : current)

@@ -1,13 +1,19 @@
 package io.althing.testkit;
 
+import io.althing.format.json.JsonTrees;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Assigns ports and folders to the members of a [TestCluster], and builds the members' flags from
 /// them.
@@ -18,6 +24,11 @@ final class ClusterLayout {
     final int size;
     final ProtocolPorts protocols = new ProtocolPorts();
     final List<IntFunction<List<String>>> moreFlags = new ArrayList<>();
+
+    /// The flags that members get beside their configuration file; null if they have no such file.
+    @Nullable
+    IntFunction<List<String>> besideConfigFile;
+
     List<Integer> peerPorts;
 
     /// The value of `--initial-cluster-token`. If it is empty, the server's default applies.
@@ -114,6 +125,32 @@ final class ClusterLayout {
         }
         flags.addAll(protocols.flags(member, ownFlags(member)));
         return withoutOverridden(flags);
+    }
+
+    /// Returns the arguments of `serve`, and writes the member's configuration file if it has one.
+    List<String> commandLine(int member) {
+        if (besideConfigFile == null) {
+            return flags(member);
+        }
+        Map<String, String> settings = new LinkedHashMap<>();
+        String name = "";
+        for (String word : flags(member)) {
+            if (word.startsWith("--")) {
+                String[] parts = word.substring(2).split("=", 2);
+                name = parts[0];
+                settings.put(name, parts.length == 2 ? parts[1] : "true");
+            } else {
+                settings.put(name, word);
+            }
+        }
+        Path file = root.resolve("m" + member + ".yaml");
+        try {
+            Files.writeString(file, JsonTrees.write(settings));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return Stream.concat(Stream.of("--config-file=" + file), besideConfigFile.apply(member).stream())
+                .toList();
     }
 
     /// Keeps only the last value of each `--NAME=VALUE`, because the server refuses two values.

@@ -132,6 +132,14 @@ public final class TestCluster implements ServerProcesses {
         return this;
     }
 
+    /// Gives the members all their flags in a configuration file, as `ctl init` does.
+    ///
+    /// @param beside returns further flags of a member, which stay on its command line
+    public TestCluster withConfigFile(IntFunction<List<String>> beside) {
+        layout.besideConfigFile = beside;
+        return this;
+    }
+
     /// Enables protocols on free ports, which stay the same when a member restarts.
     ///
     /// @param protocols names as in `--protocols`
@@ -517,7 +525,7 @@ public final class TestCluster implements ServerProcesses {
     @Override
     public void restart(int member) {
         if (!isClosed && !isRunning(member)) {
-            members.start(member, flags(member));
+            members.start(member, layout.commandLine(member));
         }
         members.check();
     }
