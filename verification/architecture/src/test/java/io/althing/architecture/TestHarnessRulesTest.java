@@ -79,6 +79,8 @@ class TestHarnessRulesTest {
                         "StartRefusalTest",
                         // It runs a start that must be refused on a full disk, and checks the exit code.
                         "FullDiskTest",
+                        // Its member has exactly the settings of the systemd unit and of `ctl init`.
+                        "ProductionMachine",
                         // Its member has exactly the flags that the chart generates.
                         "HelmChartTest",
 

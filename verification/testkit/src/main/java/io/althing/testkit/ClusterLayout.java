@@ -127,6 +127,13 @@ final class ClusterLayout {
         return withoutOverridden(flags);
     }
 
+    /// Replaces `{i}` in these flags by the number of a member.
+    static List<String> withNumber(String[] flags, int member) {
+        return Stream.of(flags)
+                .map(flag -> flag.replace("{i}", Integer.toString(member)))
+                .toList();
+    }
+
     /// Returns the arguments of `serve`, and writes the member's configuration file if it has one.
     List<String> commandLine(int member) {
         if (besideConfigFile == null) {

@@ -18,7 +18,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /// A cluster of real members, with real consensus, disks and sockets, on free ports of the loopback
 /// interface. The members run in this JVM, or as processes of the built program.
@@ -121,9 +120,7 @@ public final class TestCluster implements ServerProcesses {
 
     /// Adds flags of `./althing serve`. In a flag, `{i}` stands for the number of the member.
     public TestCluster withFlags(String... flags) {
-        return withFlags(member -> Stream.of(flags)
-                .map(flag -> flag.replace("{i}", Integer.toString(member)))
-                .toList());
+        return withFlags(member -> ClusterLayout.withNumber(flags, member));
     }
 
     /// Adds flags that depend on the number of the member.

@@ -41,6 +41,7 @@ class ProductionPageTest {
     private static final String CHECKS = """
 
             ```console
+            $ ./althing ctl logout
             $ ! ./althing ctl get greeting
             $ echo 'password={althing-encrypt}sesame{/althing-encrypt}' >a.properties
             $ ./althing ctl config publish --app a --user root a.properties
@@ -76,7 +77,7 @@ class ProductionPageTest {
                         Files.createDirectory(root.resolve("backups")).toString())
                 .replace("ctl user add root", "ctl user add root --interactive=false <<<secret")
                 // On a busy machine, doctor can also find a slow disk, and then fails.
-                .replace("ctl doctor --user root\n", "ctl doctor --user root || true\nchecks found no problem…\n");
+                .replace("ctl doctor\n", "ctl doctor || true\nchecks found no problem…\n");
         Map<String, String> environment = new HashMap<>(LauncherPorts.SHORT_LIVED);
         environment.put(
                 "BASH_ENV",

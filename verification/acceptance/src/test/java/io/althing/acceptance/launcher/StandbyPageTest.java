@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Executes the runbooks in docs/operate/standby.md on the two clusters of `./althing up
-/// --standby`.
+/// Executes the section "Try it" of docs/operate/standby.md on the two clusters of `./althing up
+/// --standby`. `OperatePagesTest` follows the rest of the page.
 @ExtendWith(LauncherPorts.class)
 @Tag("thorough")
 class StandbyPageTest {
@@ -30,9 +30,11 @@ class StandbyPageTest {
     }
 
     @Test
-    void theRunbooksWork() throws Exception {
+    void theLocalClustersCanSwitchTheirRoles() throws Exception {
         Files.createSymbolicLink(root.resolve("althing"), LauncherTest.CHECKOUT.resolve("althing"));
+        String page = Files.readString(PAGE);
+        Path section = Files.writeString(root.resolve("page.md"), page.substring(0, page.indexOf("## Set up")));
 
-        assertThat(Tutorial.follow(PAGE, root, LauncherPorts.SHORT_LIVED)).isGreaterThan(10);
+        assertThat(Tutorial.follow(section, root, LauncherPorts.SHORT_LIVED)).isGreaterThan(8);
     }
 }

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Parses every command of Althing in every page, and runs the commands that have a prompt.
-/// docs/contribute/writing-docs.md describes the conventions.
+/// [OperatePagesTest] runs those of the pages for operators. docs/contribute/writing-docs.md
+/// describes the conventions.
 @Tag("extended")
 class DocumentedCommandsTest {
     /// A part of the paths of the pages to run.
@@ -67,7 +68,8 @@ class DocumentedCommandsTest {
             List<?> content = commands.stream()
                     .map(each -> List.of(ShellWords.commands(each.text()), each.output()))
                     .toList();
-            if (page.name().contains(SELECTED) && commands.stream().anyMatch(this::needsMember) && seen.add(content)) {
+            boolean isSelected = page.name().contains(SELECTED) && !page.name().startsWith(OperatePagesTest.FOLDER);
+            if (isSelected && commands.stream().anyMatch(this::needsMember) && seen.add(content)) {
                 tests.add(DynamicTest.dynamicTest(
                         page.name(),
                         () -> assertThat(String.join("\n", differences(commands)))
@@ -136,6 +138,9 @@ class DocumentedCommandsTest {
     private static List<String> errors(String page) {
         List<String> errors = new ArrayList<>();
         for (Command command : PageCommands.of(page)) {
+            if (command.use() == Use.HIDDEN || command.use() == Use.SETTINGS) {
+                continue;
+            }
             for (List<String> words : ShellWords.commands(command.text())) {
                 CommandSyntax.arguments(words)
                         .flatMap(arguments -> syntax.error(arguments, command.use() == Use.MENTIONED))

@@ -42,7 +42,7 @@ final class PageShell {
             #!/usr/bin/env bash
             [ "$1" = ctl ] || exit 0
             case " $* " in
-            *" --from /"* | *" save /"*) ;;
+            " ctl test "* | *" --from /"* | *" save /"* | *" --config-file /"*) ;;
             *" -- "* | *" snapshot "* | *" export "* | *" --to "*[./]*)
                 exec "$TEST_JAVA" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED \\
                     --sun-misc-unsafe-memory-access=allow io.althing.server.Main "$@" ;;
@@ -50,13 +50,22 @@ final class PageShell {
             shift
             call=$(mktemp -d "$TEST_FILES/call.XXXXXX")
             cat >"$call/in"
-            printf '%s\\0' "$ALTHING_ENDPOINTS" "$ALTHING_PASSWORD" "$PWD" "$@" >"$call/arguments"
+            printf '%s\\0' "$@" >"$call/arguments"
+            for name in HOME PWD "${!ALTHING_@}"; do printf '%s\\0' "$name=${!name}"; done >"$call/variables"
             exec 3<>"/dev/tcp/127.0.0.1/$TEST_PORT"
             echo "$call" >&3
             read -r code <&3
             cat "$call/err" >&2
             cat "$call/out"
             exit "${code:-70}"
+            """;
+
+    /// In a terminal, curl shows no progress, and it reports no failure of HTTP unless it is asked
+    /// to. A loop that waits in vain ends the page, and it does so sooner after a failure.
+    private static final String FUNCTIONS = """
+            curl() { command curl -sS --fail "$@"; }
+            patience=90
+            sleep() { ((SECONDS < patience)) || exit; command sleep "$@"; }
             """;
 
     private final Path files;
@@ -66,20 +75,33 @@ final class PageShell {
     PageShell(Path files) throws IOException {
         this.files = files;
         this.folder = Files.createDirectory(files.resolve("home"));
-        Files.setPosixFilePermissions(
-                Files.writeString(folder.resolve("althing"), LAUNCHER), PosixFilePermissions.fromString("rwx------"));
+    }
+
+    /// Writes an executable file.
+    static void writeProgram(Path file, String script) throws IOException {
+        Files.setPosixFilePermissions(Files.writeString(file, script), PosixFilePermissions.fromString("rwx------"));
+    }
+
+    /// Returns the shell's working directory, which contains `./althing` while commands run.
+    Path folder() {
+        return folder;
     }
 
     /// Returns how the results differ from the page. Aborts the test if a program is not installed.
     List<String> differences(List<Command> commands) throws IOException, InterruptedException {
+        findPrograms(commands);
+        try (DocsMember member = new DocsMember()) {
+            return differences(commands, member);
+        }
+    }
+
+    /// Aborts the test if a program that the commands need is not installed.
+    static void findPrograms(List<Command> commands) {
         commands.stream()
                 .flatMap(command -> ShellWords.commands(command.text()).stream())
                 .map(List::getFirst)
                 .filter(FOREIGN::contains)
                 .forEach(ForeignPrograms::find);
-        try (DocsMember member = new DocsMember()) {
-            return differences(commands, member);
-        }
     }
 
     /// Returns how the results at these members differ from the page.
@@ -101,6 +123,9 @@ final class PageShell {
                                     command.text(),
                                     code.isEmpty() ? "did not end" : "exit code " + code,
                                     output));
+                }
+                if (code.isEmpty()) {
+                    break;
                 }
             }
         }
@@ -131,11 +156,20 @@ final class PageShell {
     }
 
     private void run(List<Command> commands, PageCluster member, int port) throws IOException, InterruptedException {
-        // In a terminal, curl shows no progress. It reports no failure of HTTP unless it is asked to.
-        StringBuilder script = new StringBuilder("curl() { command curl -sS --fail \"$@\"; }\n");
+        // The launcher must not depend on the shell's variables, because programs in this process call it too.
+        writeProgram(
+                folder.resolve("althing"),
+                LAUNCHER.replace("$TEST_FILES", files.toString()).replace("$TEST_PORT", Integer.toString(port)));
+        StringBuilder script = new StringBuilder(FUNCTIONS);
         for (int i = 0; i < commands.size(); i++) {
-            script.append("{ %s\n} </dev/null >\"$TEST_FILES/%d.out\" 2>&1; echo $? >\"$TEST_FILES/%2$d.code\"\n"
-                    .formatted(member.withRealPorts(commands.get(i).text().replace("bin/althing", "./althing")), i));
+            script.append(
+                    "SECONDS=0; { %s\n} </dev/null >\"$TEST_FILES/%d.out\" 2>&1; echo $? >\"$TEST_FILES/%2$d.code\"\n"
+                            .formatted(
+                                    member.withRealPorts(commands.get(i).text().replace("bin/althing", "./althing")),
+                                    i));
+            if (commands.get(i).output().stream().allMatch(String::isBlank)) {
+                script.append("read -r code <\"$TEST_FILES/%d.code\"; ((code == 0)) || patience=5\n".formatted(i));
+            }
         }
         ChildProgram shell = ChildProgram.of(
                 "bash", Files.writeString(files.resolve("script"), script).toString());
@@ -144,15 +178,11 @@ final class PageShell {
         shell.environment(Map.of(
                 "TEST_JAVA", ProcessHandle.current().info().command().orElseThrow(),
                 "TEST_FILES", files.toString(),
-                "TEST_PORT", Integer.toString(port),
                 "CLASSPATH", System.getProperty("java.class.path"),
                 "HOME", folder.toString(),
                 "LC_ALL", "C.UTF-8",
                 "ALTHING_PASSWORD", Ctl.PASSWORD));
-        for (String variable : List.of("ALTHING_ENDPOINTS", "ETCDCTL_ENDPOINTS")) {
-            shell.environment(variable, member.withRealPorts("127.0.0.1:2379"));
-        }
-        shell.environment("CONSUL_HTTP_ADDR", member.withRealPorts("127.0.0.1:8500"));
+        shell.environment(member.variables());
         shell.in(folder).logTo(files.resolve("shell")).start().killAfter(Duration.ofSeconds(SECONDS_MAX));
         assertThat(read("shell")).as("errors of the shell").isEmpty();
     }
@@ -179,12 +209,12 @@ final class PageShell {
     }
 
     private int ctl(Path call, PageCluster member) throws IOException {
-        List<String> given = List.of(Files.readString(call.resolve("arguments")).split("\0", -1));
-        Map<String, String> environment =
-                Map.of("ALTHING_ENDPOINTS", given.get(0), "ALTHING_PASSWORD", given.get(1), "HOME", folder.toString());
-        Path here = Path.of(given.get(2));
+        Map<String, String> environment = strings(call.resolve("variables")).stream()
+                .map(variable -> variable.split("=", 2))
+                .collect(Collectors.toMap(parts -> parts[0], parts -> parts[1]));
+        Path here = Path.of(environment.get("PWD"));
         // This process has another working directory than the shell.
-        List<String> arguments = given.subList(3, given.size() - 1).stream()
+        List<String> arguments = strings(call.resolve("arguments")).stream()
                 .map(word -> word.matches("\\w[\\w./-]*[./][\\w-]*") && Files.exists(here.resolve(word))
                         ? here.resolve(word).toString()
                         : word)
@@ -193,11 +223,25 @@ final class PageShell {
                 OutputStream out = Files.newOutputStream(call.resolve("out"));
                 OutputStream err = Files.newOutputStream(call.resolve("err"))) {
             if (!arguments.isEmpty() && arguments.getFirst().equals("test")) {
-                member.control(
-                        arguments.subList(1, arguments.size()), new PrintStream(out, true, StandardCharsets.UTF_8));
-                return 0;
+                return control(member, arguments.subList(1, arguments.size()), out, err);
             }
             return Ctl.of(in, out, err, environment).cli().run(arguments);
         }
+    }
+
+    private static int control(PageCluster member, List<String> arguments, OutputStream out, OutputStream err) {
+        try {
+            member.control(arguments, new PrintStream(out, true, StandardCharsets.UTF_8));
+            return 0;
+        } catch (Exception | AssertionError e) {
+            new PrintStream(err, true, StandardCharsets.UTF_8).println(e);
+            return 1;
+        }
+    }
+
+    /// Reads a file of strings that each end with a null character.
+    private static List<String> strings(Path file) throws IOException {
+        List<String> parts = List.of(Files.readString(file).split("\0", -1));
+        return parts.subList(0, parts.size() - 1);
     }
 }
