@@ -109,7 +109,7 @@ class CtlSnapshotTest {
         Path beingSent = Files.createDirectory(file.resolve("checkpoint-1"));
         assertThatThrownBy(() -> restore("m1"))
                 .isInstanceOf(CommandFailure.class)
-                .hasMessageContaining("--force-new-cluster");
+                .hasMessageContaining("give its data directory");
         assertThat(beingSent).exists();
     }
 

@@ -177,7 +177,7 @@ public final class StandbyCommands {
                     .filter(problem -> !problem.isEmpty())
                     .ifPresent(
                             problem -> commonOptions.printNote("this standby reports: " + EscapedText.line(problem)));
-            // A standby that follows has the other side's history, and is given its last writes if they can be had.
+            // A standby that follows gives up no history: the promotion fetches the last writes if it can.
             boolean follows = status.role() == Standbys.Role.STANDBY
                     && status.progress()
                             .filter(each -> each.problem().isEmpty() && !each.isDiverged())

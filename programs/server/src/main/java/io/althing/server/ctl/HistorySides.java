@@ -12,6 +12,7 @@ import io.althing.client.Althing;
 import io.althing.client.AlthingOptions;
 import io.althing.client.admin.Snapshot;
 import io.althing.client.error.AlthingException;
+import io.althing.client.error.UnavailableException;
 import io.althing.platform.feature.Features;
 import io.althing.protocol.etcd.snapshot.EncryptedSnapshot;
 import io.althing.protocol.etcd.snapshot.SnapshotFile;
@@ -71,6 +72,9 @@ public final class HistorySides {
                     StoreComparison.of(firstStore, secondStore, Features.stateMachines(), listedMax),
                     one.name(),
                     other.name())));
+        } catch (UnavailableException e) {
+            // The usual advice is about --endpoints, which may not be the side that has failed.
+            throw new IOException(e.getMessage(), e);
         } catch (AlthingException e) {
             throw new IOException(CommandFailure.explain(e), e);
         } catch (IOException e) {
