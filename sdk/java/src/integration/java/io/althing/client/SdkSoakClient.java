@@ -64,8 +64,9 @@ public final class SdkSoakClient implements SoakClient {
                     await(received, name::equals);
                 });
             }
-            althing.messagingAdmin().deleteGroup(session.name()).await();
+            // The topic goes first. Otherwise the cluster would remember the group for the topic's retention.
             althing.messagingAdmin().deleteTopic(session.name()).await();
+            althing.messagingAdmin().deleteGroup(session.name()).await();
         }
     }
 

@@ -174,12 +174,19 @@ final class TopicWriter {
             throw MessagingRefusal.noSuchGroup(name);
         }
         long barredUntilMillis = new IdleGroups(keys).barEnd(name);
+        long owner = barredUntilMillis == 0 ? 0 : keys.accountOf(GROUPS.bytesOf(name));
         for (String topic : reader.topicsOf(name)) {
             unsubscribe(topic, name);
         }
         GROUPS.delete(keys, name);
         MessagingTables.BROADCAST_BANS.delete(keys, name);
-        freeSpace(() -> new IdleGroups(keys).deleted(name, barredUntilMillis));
+        Runnable remember = () -> new IdleGroups(keys).deleted(name, barredUntilMillis);
+        if (owner == 0 || keys.isAccountOverdrawn(owner)) {
+            freeSpace(remember);
+        } else {
+            // A bar can last long. If it were free, a user could fill the store by creating and deleting groups.
+            keys.runOnAccount(owner, remember);
+        }
     }
 
     /// Returns a group, and creates it if it does not exist. A new group is ordered if the topic is

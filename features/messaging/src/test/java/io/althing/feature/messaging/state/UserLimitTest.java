@@ -4,6 +4,7 @@ import static io.althing.feature.messaging.state.MessagingFixture.GROUP;
 import static io.althing.feature.messaging.state.MessagingFixture.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.feature.messaging.state.entry.MessagingTables;
 import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;
@@ -66,6 +67,17 @@ final class UserLimitTest {
                 .isInstanceOf(CommandResult.ModuleResult.class);
         as("root", new MessagingOperation.RunDue());
         assertThat(messaging.store.account(User.account("eve")).storedBytes).isLessThan(10_000);
+    }
+
+    @Test
+    void theOwnerOfAGroupIsChargedForItsBar() {
+        messaging.raiseFeatureLevel();
+        as("eve", take(GROUP));
+
+        as("eve", new MessagingOperation.DeleteGroup(GROUP));
+
+        var keys = messaging.store.keys(MessagingModule.NUMBER);
+        assertThat(keys.accountOf(MessagingTables.GROUP_USES.bytesOf(GROUP))).isEqualTo(User.account("eve"));
     }
 
     private long storedBytes(String user) {
