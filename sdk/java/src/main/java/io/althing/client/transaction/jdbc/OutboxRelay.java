@@ -101,7 +101,8 @@ public final class OutboxRelay implements AutoCloseable {
             } catch (ClientClosedException e) {
                 // The client is closed, so the relay can send nothing any more.
                 return;
-            } catch (SQLException | RuntimeException e) {
+            } catch (Throwable e) {
+                // The data source is the application's code, and can throw anything.
                 if (failuresInRow++ == 0) {
                     LOG.log(System.Logger.Level.WARNING, "cannot forward the messages in the outbox; retrying", e);
                 }

@@ -2,6 +2,7 @@ package io.althing.client.transaction.jdbc;
 
 import io.althing.client.error.AlthingException;
 import io.althing.client.error.NotFoundException;
+import io.althing.client.log.UserCode;
 import io.althing.client.transaction.Call;
 import io.althing.client.transaction.Participant;
 import io.althing.client.transaction.Reply;
@@ -119,7 +120,8 @@ public final class XaTransactions implements AutoCloseable {
     private void recoverRepeatedly() {
         try {
             do {
-                databases.forEach(this::recover);
+                databases.forEach((database, found) ->
+ UserCode.run("the recovery in database '" + database + "'", () -> recover(database, found)));
             } while (!closed.await(RECOVERY_SECONDS, TimeUnit.SECONDS));
         } catch (InterruptedException e) {
             // Only close() ends this thread.
