@@ -9,6 +9,7 @@ import (
 	"runtime"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -135,6 +136,35 @@ func TestAStepMayTakeLongerThanTheTimeoutOfARequest(t *testing.T) {
 	})
 	eventually(func() bool { return must(client.Get(ctx, "slow")) != nil })
 	equal(t, string(must(client.Get(ctx, "slow"))), "attempt 1")
+}
+
+func TestStepsQueueForTwoHotKeysAndSeeThemAtOneRevision(t *testing.T) {
+	const orders = 120
+	ctx, client := t.Context(), connect(t)
+	createTopics(client, "pair")
+	check(client.Publish(ctx, "pair", make([]althing.Message, orders)...))
+	subscription := althing.Subscription{Topic: "pair", Group: "test", Concurrency: 8}
+	var runs, differences atomic.Int32
+	go client.Process(ctx, subscription, func(_ context.Context, _ althing.Message, tx *althing.Tx) error {
+		runs.Add(1)
+		// A conflict names only the first key in sorted order, which this handler reads last.
+		second, secondErr := tx.Get("pair/second")
+		first, firstErr := tx.Get("pair")
+		if err := errors.Join(secondErr, firstErr); err != nil {
+			return err
+		}
+		if len(first) != len(second) {
+			differences.Add(1)
+		}
+		tx.Put("pair", append(first, 'x'))
+		tx.Put("pair/second", append(second, 'x'))
+		return nil
+	})
+	equal(t, eventually(func() bool { return len(must(client.Get(ctx, "pair"))) == orders }), true)
+	equal(t, differences.Load(), 0)
+	if runs.Load() > orders*3/2 {
+		t.Errorf("%d orders needed %d runs", orders, runs.Load())
+	}
 }
 
 func TestADeadLetterSaysWhyItHasFailed(t *testing.T) {

@@ -39,8 +39,11 @@ type Tx struct {
 	writes       map[string][]byte
 	featureLevel int32
 	turn         turn
+	// readOrder has the keys of reads, in the order of the calls.
+	readOrder []string
 	// contended has the keys for whose locks each further attempt waits before it begins.
-	contended map[string]bool
+	contended       []string
+	previousFailure error
 	// failure prevents the commit, even if the application has ignored it.
 	failure error
 }
@@ -54,25 +57,20 @@ func (c *Client) Transact(ctx context.Context, body func(*Tx) error) error {
 
 // transact repeats body after conflicts, for up to limit. The steps of one consumer share hot; otherwise it is nil.
 func (c *Client) transact(ctx context.Context, limit time.Duration, hot *hotKeys, body func(*Tx) error) (int64, error) {
-	deadline, contended := time.Now().Add(limit), map[string]bool{}
+	deadline, previous := time.Now().Add(limit), &Tx{}
 	if hot == nil {
 		hot = newHotKeys(limit)
 	}
 	for failures := 0; ; failures++ {
 		tx := &Tx{client: c, ctx: ctx, deadline: deadline, reads: map[string]int64{}, writes: map[string][]byte{}}
-		tx.turn, tx.contended = turn{client: c, hot: hot, began: time.Now()}, contended
-		revision, err := tx.run(body)
+		tx.turn, tx.previousFailure = turn{client: c, hot: hot, began: time.Now()}, previous.failure
+		revision, err := tx.run(previous.contendedInOrder(), body)
 		repeatable := hasReason(tx.failure, "CONFLICT", "ENDED", "TIMED_OUT") || errors.Is(tx.failure, ErrCompacted)
 		if !repeatable || errors.Is(tx.failure, ErrUnknownOutcome) {
 			return revision, err
 		}
-		// Only a written key can be contended, because its lock needs the permission to write it.
-		for key := range tx.writes {
-			if isConflictOn(tx.failure, key) {
-				contended[key] = true
-				hot.add(key)
-			}
-		}
+		tx.findContended(tx.failure)
+		previous = tx
 		backOff(ctx, failures)
 		if ctx.Err() != nil || time.Now().After(deadline) {
 			return 0, errors.Join(err, context.Cause(ctx))
@@ -80,11 +78,33 @@ func (c *Client) transact(ctx context.Context, limit time.Duration, hot *hotKeys
 	}
 }
 
-// run runs and commits one attempt. It releases the attempt's locks, also if body panics.
-func (tx *Tx) run(body func(*Tx) error) (revision int64, err error) {
+// findContended looks only at written keys, because a lock needs the permission to write its key.
+func (tx *Tx) findContended(failure error) {
+	for key := range tx.writes {
+		if isConflictOn(failure, key) {
+			tx.contended = append(tx.contended, key)
+			tx.turn.hot.add(key)
+		}
+	}
+}
+
+// contendedInOrder returns the contended keys in the order in which the attempt has used them. Other steps acquire the
+// locks while their handlers run, so this order avoids deadlocks.
+func (tx *Tx) contendedInOrder() (keys []string) {
+	for _, key := range slices.Concat(tx.readOrder, slices.Sorted(maps.Keys(tx.writes)), tx.contended) {
+		if slices.Contains(tx.contended, key) && !slices.Contains(keys, key) {
+			keys = append(keys, key)
+		}
+	}
+	return keys
+}
+
+// run waits for the locks of the contended keys, and runs and commits one attempt. It releases the locks, also if body
+// panics.
+func (tx *Tx) run(contended []string, body func(*Tx) error) (revision int64, err error) {
 	defer func() { tx.turn.end(tx.ctx, revision > 0) }()
-	// The order avoids deadlocks.
-	for _, key := range slices.Sorted(maps.Keys(tx.contended)) {
+	tx.contended = slices.Clone(contended)
+	for _, key := range contended {
 		if err := tx.queueFor(key); err != nil {
 			return 0, err
 		}
@@ -107,7 +127,7 @@ func (tx *Tx) queueIfHot(key string) error {
 
 // queueFor waits for a lock, and continues at a newer snapshot if the keys read so far are unchanged there.
 func (tx *Tx) queueFor(key string) error {
-	tx.contended[key] = true
+	tx.contended = append(tx.contended, key)
 	snapshot, err := tx.turn.acquire(tx.ctx, key, tx.deadline)
 	if err != nil {
 		tx.failure = err
@@ -147,7 +167,7 @@ func (tx *Tx) Get(key string) ([]byte, error) {
 		return nil, err
 	}
 	page, err := tx.read([]byte(key), nil)
-	tx.reads[key] = revisionIn(page)
+	tx.reads[key], tx.readOrder = revisionIn(page), append(tx.readOrder, key)
 	if len(page.GetKeys()) == 0 {
 		return nil, err
 	}
@@ -229,6 +249,8 @@ func (tx *Tx) commit() (int64, error) {
 	if tx.failure != nil || !isStep && len(tx.writes)+len(request.Messages) == 0 {
 		return 0, tx.failure
 	}
+	// The attempt before may have ended with its conflict before it could write the key.
+	tx.findContended(tx.previousFailure)
 	for _, key := range slices.Sorted(maps.Keys(tx.writes)) {
 		if err := tx.queueIfHot(key); err != nil {
 			return 0, err

@@ -146,6 +146,25 @@ class BlockingTest(unittest.TestCase):
             hasty.process("slow", "test", handle)
             self.assertEqual(next(changes).value, b"attempt 1")
 
+    def test_steps_queue_for_two_hot_keys_and_see_them_at_one_revision(self):
+        orders, runs, differences = 120, [], set()
+
+        def handle(message, step):
+            runs.append(message)
+            # A conflict names only the key that is written first, which this handler reads last.
+            second, first = (int(step.get(key) or 0) for key in ("pair/second", "pair"))
+            differences.add(second - first)
+            step.put("pair", str(first + 1))
+            step.put("pair/second", str(second + 1))
+
+        create_topic(self.client, "pair")
+        for _ in range(orders):
+            self.client.publish("pair", "")
+        self.client.process("pair", "test", handle, concurrency=8)
+        until(lambda: self.client.get("pair") == b"%d" % orders)
+        self.assertEqual(differences, {0})
+        self.assertLessEqual(len(runs), 1.5 * orders)
+
     def test_another_thread_can_close_a_watch(self):
         with ThreadPoolExecutor() as threads, self.client.watch("quiet") as changes:
             events = threads.submit(list, changes)

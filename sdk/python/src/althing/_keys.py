@@ -74,7 +74,8 @@ class Attempt:
         self._hot = hot or HotKeys(transport.timeout)
         self._turn = Turn(transport, self._hot)
         # The keys for whose locks each further attempt waits before it begins.
-        self._contended: set[bytes] = set()
+        self._contended: list[bytes] = []
+        self._previous_failure: errors.AlthingError | None = None
         self._has_scanned = False
         self._number = 0
         self._request = pb.CommitKeysRequest(acknowledge=[message._acknowledgement] if message else [])
@@ -143,7 +144,7 @@ class Attempt:
 
     async def _queue_for(self, key: bytes) -> None:
         """Waits for a lock, and continues at a newer snapshot if the keys read so far are unchanged there."""
-        self._contended.add(key)
+        self._contended.append(key)
         try:
             self._request.snapshot = await self._turn.acquire(key, self._deadline)
             for known, revision in self._reads.items():
@@ -155,9 +156,15 @@ class Attempt:
             raise
 
     async def _begin(self) -> None:
-        # The order avoids deadlocks.
-        for key in sorted(self._contended):
+        for key in list(self._contended):
             await self._queue_for(key)
+
+    def _find_contended(self, failure: errors.AlthingError | None) -> None:
+        """Only a written key can be contended, because its lock needs the permission to write it."""
+        for key in map(to_bytes, self._writes):
+            if failure and is_conflict_on(failure, key):
+                self._contended.append(key)
+                self._hot.add(key)
 
     def _identify(self) -> None:
         """Chooses the id, with the cluster's deadline. Doing so late lets the application take as long as it needs."""
@@ -203,6 +210,8 @@ class Attempt:
             self.revision = request.snapshot
             await self._turn.end(is_committed=False)
             return
+        # The attempt before may have ended with its conflict before it could write the key.
+        self._find_contended(self._previous_failure)
         for key in self._writes:
             await self._queue_if_hot(to_bytes(key))
         if not self._clock_offset_millis:
@@ -252,14 +261,13 @@ class Attempt:
         reason = self._failure.reason if self._failure else ""
         if reason not in ("CONFLICT", "ENDED", "TIMED_OUT") and not isinstance(self._failure, errors.CompactedError):
             return None
-        # Only a written key can be contended, because its lock needs the permission to write it.
-        for key in map(to_bytes, self._writes):
-            if self._failure and is_conflict_on(self._failure, key):
-                self._contended.add(key)
-                self._hot.add(key)
+        self._find_contended(self._failure)
         await back_off(self._number)
         following = type(self)(self._transport, self._message, self._hot)
-        following._contended = self._contended
+        # Other steps acquire the locks while their handlers run, so the handler's own order avoids deadlocks.
+        used = dict.fromkeys([*self._reads, *map(to_bytes, self._writes), *self._contended])
+        following._contended = [key for key in used if key in self._contended]
+        following._previous_failure = self._failure
         following._deadline, following._number = self._deadline, self._number + 1
         return following if time.monotonic() < self._deadline else None
 

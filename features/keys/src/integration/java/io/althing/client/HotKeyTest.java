@@ -42,10 +42,11 @@ class HotKeyTest {
         althing.close();
     }
 
-    private static void increment(KeyTransaction tx, String key) {
+    private static long increment(KeyTransaction tx, String key) {
         long count =
                 tx.get(key).map(each -> Long.parseLong(each.value().utf8())).orElse(0L);
         tx.put(key, Long.toString(count + 1));
+        return count + 1;
     }
 
     private long writes(String key) {
@@ -61,19 +62,19 @@ class HotKeyTest {
     }
 
     /// Processes the orders with a handler that writes the key `name` once for each.
-    private void assertFewRuns(String name, StepHandler handler) {
-        createOrders(name, ORDERS);
+    private void assertFewRuns(String name, int orders, StepHandler handler) {
+        createOrders(name, orders);
         althing.process(name, name, (order, step) -> {
             runs.incrementAndGet();
             handler.handle(order, step);
         });
-        Waiting.until(() -> writes(name) == ORDERS);
-        assertThat(runs).hasValueLessThanOrEqualTo(ORDERS * 3 / 2);
+        Waiting.until(() -> writes(name) == orders);
+        assertThat(runs).hasValueLessThanOrEqualTo(orders * 3 / 2);
     }
 
     @Test
     void stepsQueueForAHotKeyThatTheyReadAfterOtherKeys() {
-        assertFewRuns("late", (order, step) -> {
+        assertFewRuns("late", ORDERS, (order, step) -> {
             increment(step, "late/" + order.text());
             increment(step, "late");
         });
@@ -83,10 +84,22 @@ class HotKeyTest {
 
     @Test
     void stepsQueueForAHotKeyThatTheyOnlyWrite() {
-        assertFewRuns("blind", (order, step) -> {
+        assertFewRuns("blind", ORDERS, (order, step) -> {
             increment(step, "blind/" + order.text());
             step.put("blind", order.text());
         });
+    }
+
+    /// A conflict names only the first key in sorted order, which this handler reads last.
+    @Test
+    void stepsQueueForTwoHotKeysAndAlwaysSeeThemAtOneRevision() {
+        var inconsistentReads = new AtomicInteger();
+        assertFewRuns("pair", 2 * ORDERS, (order, step) -> {
+            if (increment(step, "pair/second") != increment(step, "pair")) {
+                inconsistentReads.incrementAndGet();
+            }
+        });
+        assertThat(inconsistentReads).hasValue(0);
     }
 
     @Test

@@ -347,8 +347,9 @@ public final class KeyTransaction {
         consistentSnapshot = snapshot;
     }
 
-    Set<Bytes> writtenKeys() {
-        return writes.keySet();
+    /// Tells the transaction how this attempt has ended, and which keys it has used.
+    void report(@Nullable AlthingException outcome) {
+        run.endAttempt(outcome, seen.keySet(), writes.keySet());
     }
 
     private ReadKeysResponse read(Keys keys, int limit) {

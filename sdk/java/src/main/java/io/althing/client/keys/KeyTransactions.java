@@ -75,7 +75,7 @@ public final class KeyTransactions {
                     T result = body.run(transaction);
                     failure = transaction.end();
                     failure = failure == null ? commit(transaction) : failure;
-                    run.endAttempt(failure, transaction.writtenKeys());
+                    transaction.report(failure);
                     if (failure == null) {
                         return result;
                     }
@@ -83,7 +83,7 @@ public final class KeyTransactions {
                     // The body may have wrapped a conflict in its own exception, so check the failure that the
                     // transaction recorded.
                     failure = transaction.end();
-                    run.endAttempt(failure, transaction.writtenKeys());
+                    transaction.report(failure);
                     if (failure == null || !run.isRepeatable(failure)) {
                         isReachable = !(failure instanceof UnavailableException);
                         throw e;

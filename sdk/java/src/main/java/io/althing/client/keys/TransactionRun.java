@@ -12,11 +12,13 @@ import io.althing.client.error.RefusedException;
 import io.althing.client.kv.Bytes;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What the attempts of one transaction share: the deadline, and the locks. A transaction keeps its
@@ -34,7 +36,9 @@ final class TransactionRun {
     final TimeLimit time;
     private final ClusterCalls home;
     private final Set<Bytes> locked = new HashSet<>();
-    private final Set<Bytes> contended = new TreeSet<>();
+
+    /// The contended keys, in the order in which the body has used them.
+    private Set<Bytes> contended = new LinkedHashSet<>();
 
     /// The hot keys of the consumer if this is a step; otherwise null.
     private final @Nullable HotKeys hot;
@@ -117,8 +121,8 @@ final class TransactionRun {
         locked.clear();
     }
 
-    /// Starts an attempt, and returns the keys whose locks it must acquire first. They are sorted,
-    /// which avoids deadlocks.
+    /// Starts an attempt, and returns the keys whose locks it must acquire first. Other steps acquire
+    /// them while their handlers run, so the body's own order avoids deadlocks.
     List<Bytes> beginAttempt() {
         attemptStartMillis = localMillis();
         return List.copyOf(contended);
@@ -127,14 +131,27 @@ final class TransactionRun {
     /// Records how an attempt has ended.
     ///
     /// @param failure null after a commit, and if the body has thrown its own exception
-    void endAttempt(@Nullable AlthingException failure, Set<Bytes> written) {
+    /// @param read the keys that the attempt has read, in order
+    void endAttempt(@Nullable AlthingException failure, Set<Bytes> read, Set<Bytes> written) {
+        // The attempt before may have ended with its conflict before it could write the key.
+        findContended(lastFailure, written);
+        findContended(failure, written);
         lastFailure = failure;
         reportDuration();
+        if (contended.size() > 1) {
+            contended = Stream.of(read, written, contended)
+                    .flatMap(Set::stream)
+                    .filter(contended::contains)
+                    .collect(Collectors.toCollection(LinkedHashSet::new));
+        }
+    }
+
+    /// Only a written key can be contended, because its lock needs the permission to write it.
+    private void findContended(@Nullable AlthingException failure, Set<Bytes> written) {
         boolean mayQueue = !keyspace.isSharded() && !options.isPessimistic() && options.attemptsMax() > 1;
         if (failure == null || !mayQueue) {
             return;
         }
-        // Only a written key can be contended, because its lock needs the permission to write it.
         for (Bytes key : written) {
             if (KeyFailures.isConflictOn(failure, key)) {
                 contended.add(key);

@@ -13,7 +13,9 @@ import io.althing.client.error.UnknownOutcomeException;
 import io.althing.client.keys.KeyTransaction;
 import io.althing.client.keys.KeyTransactions;
 import io.althing.client.keys.TransactOptions;
+import io.althing.client.messaging.MessageHandler;
 import io.althing.client.messaging.NewMessage;
+import io.althing.client.messaging.NotProcessedException;
 import io.althing.client.messaging.ReceivedMessage;
 import io.althing.client.transaction.TransactionOptions;
 import io.althing.feature.coordination.state.CoordinationModule;
@@ -51,6 +53,11 @@ final class StepConsumer {
     private final OrderEffects book;
     private final NumberedClient client;
     private final ResourceRequest guard;
+
+    /// The SDK's handler, which remembers the hot keys of this consumer.
+    private final MessageHandler steps;
+
+    private String currentAttempt = "";
     private long session;
     private @Nullable HeldResource lock;
 
@@ -69,6 +76,8 @@ final class StepConsumer {
         this.random = random;
         this.book = book;
         this.client = new NumberedClient(name, mortal, random, book);
+        this.steps = KeyTransactions.ordinary(mortal, (topic, _) -> NumberedClient.message(topic, currentAttempt))
+                .steps(TransactOptions.defaults(), Duration.ofMillis(10 * EXPIRES_MILLIS), this::handle);
     }
 
     /// Takes some orders and processes them, or waits a moment if there are none.
@@ -90,8 +99,7 @@ final class StepConsumer {
         String attempt = book.newAttempt(Integer.parseInt(order.text()), held != null);
         try {
             if (held == null) {
-                KeyTransactions.ordinary(mortal, (topic, all) -> NumberedClient.message(topic, attempt))
-                        .process(TransactOptions.defaults(), order, (message, step) -> handle(message, step, attempt));
+                step(order, attempt);
                 book.committed(attempt);
             } else {
                 client.process(order, attempt, held, dueMillis(), this::work);
@@ -107,7 +115,17 @@ final class StepConsumer {
         }
     }
 
-    private void handle(ReceivedMessage message, KeyTransaction step, String attempt) {
+    private void step(ReceivedMessage order, String attempt) throws Exception {
+        currentAttempt = attempt;
+        try {
+            steps.handle(order);
+        } catch (NotProcessedException e) {
+            throw e.getCause() instanceof Exception cause ? cause : e;
+        }
+    }
+
+    private void handle(ReceivedMessage message, KeyTransaction step) {
+        String attempt = currentAttempt;
         int order = Integer.parseInt(message.text());
         work();
         add(step, OrderEffects.counter(order), 1);
