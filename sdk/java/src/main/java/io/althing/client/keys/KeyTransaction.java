@@ -338,13 +338,17 @@ public final class KeyTransaction {
 
     /// Waits for a lock, and continues at a snapshot that has the writes of its earlier holders.
     private void queueFor(Bytes key) {
+        long afterLock;
         try {
-            snapshot = run.queueFor(key);
+            afterLock = run.queueFor(key);
         } catch (AlthingException e) {
             throw fail(e);
         }
-        requireSeenUnchanged();
-        consistentSnapshot = snapshot;
+        if (afterLock != 0) {
+            snapshot = afterLock;
+            requireSeenUnchanged();
+            consistentSnapshot = snapshot;
+        }
     }
 
     /// Tells the transaction how this attempt has ended, and which keys it has used.

@@ -44,6 +44,7 @@ final class TransactionRun {
     private final @Nullable HotKeys hot;
 
     private boolean hasAskedForLocks;
+    private boolean hasSentCommit;
     private long id;
 
     /// The deadline by the cluster's clock; 0 until a response has reported the cluster's time.
@@ -105,11 +106,12 @@ final class TransactionRun {
         }
     }
 
-    /// Gives a step a new deadline, unless it has locks that are still valid.
+    /// Gives a step a new deadline, and so a new id. It keeps a valid id that the cluster has seen: for
+    /// its locks, or to learn if a delayed copy of its commit has succeeded.
     private void extendStep() {
         if (hot != null && clockOffsetMillis.isPresent()) {
             long nowMillis = localMillis() + clockOffsetMillis.getAsLong();
-            if (!hasAskedForLocks || nowMillis >= deadlineMillis) {
+            if (!(hasAskedForLocks || hasSentCommit) || nowMillis >= deadlineMillis) {
                 forgetLocks();
                 deadlineMillis = nowMillis + lifetimeMillis();
             }
@@ -118,6 +120,7 @@ final class TransactionRun {
 
     private void forgetLocks() {
         hasAskedForLocks = false;
+        hasSentCommit = false;
         locked.clear();
     }
 
@@ -174,12 +177,17 @@ final class TransactionRun {
     }
 
     /// Works like [#lock] for a contended key. A step whose turn ends while it waits queues again.
+    /// Returns 0 without a lock if the transaction has ended.
     long queueFor(Bytes key) {
         contended.add(key);
         while (true) {
             try {
                 return lock(key);
             } catch (RefusedException e) {
+                if (KeyFailures.has(e, "ENDED")) {
+                    // A delayed copy of an earlier commit may have succeeded. The next commit finds that out.
+                    return 0;
+                }
                 if (KeyFailures.has(e, "TIMED_OUT") && time.leftMillis() <= 0) {
                     throw KeyFailures.conflict(
                             "other transactions have held the lock of '" + key + "' until the time limit", e);
@@ -239,6 +247,7 @@ final class TransactionRun {
     long commit(CommitKeysRequest.Builder request) {
         checkTime();
         extendStep();
+        hasSentCommit = true;
         long number = keyspace.isSharded() ? home.network().randomId() : id;
         long revision = keyspace.commit(request.setTransaction(idOf(number)).build(), time);
         hasAskedForLocks &= keyspace.isSharded();

@@ -60,7 +60,8 @@ record SimReplica(Member member) implements KeysReplica {
 
     @Override
     public CompletableFuture<Void> awaitTurn(Caller caller, TxId transaction) {
-        throw new AssertionError("these transactions are optimistic");
+        // The network delays the response instead, because this member can crash during a wait.
+        return CompletableFuture.completedFuture(null);
     }
 
     @Override

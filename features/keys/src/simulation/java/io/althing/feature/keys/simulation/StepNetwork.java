@@ -2,6 +2,7 @@ package io.althing.feature.keys.simulation;
 
 import io.althing.api.v1.CommitKeysRequest;
 import io.althing.api.v1.CommitRequest;
+import io.althing.api.v1.LockKeyResponse;
 import io.althing.client.error.AlthingException;
 import io.althing.client.error.RefusedException;
 import io.althing.client.error.UnknownOutcomeException;
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class StepNetwork implements KeysNetwork {
     private static final long DELAY_NANOS = 2_000_000;
     private static final long GIVE_UP_NANOS = 1_000_000_000L;
+    private static final long LOCK_WAIT_NANOS = 100_000_000L;
     private static final long STALL_NANOS = 3_000_000_000L;
 
     private final TurnScheduler scheduler;
@@ -110,7 +112,9 @@ final class StepNetwork implements KeysNetwork {
                 SimMember member = up.get(random.nextInt(up.size()));
                 member.attempt(() -> {
                     var _ = call.apply(new SimReplica(member.member())).whenComplete((value, failure) -> {
-                        if (failure == null) {
+                        if (value instanceof LockKeyResponse lock && !lock.getGranted()) {
+                            scheduler.after(LOCK_WAIT_NANOS, () -> to.complete(value));
+                        } else if (failure == null) {
                             to.complete(value);
                         } else {
                             lastError = RequestErrors.of(failure) + " at " + scheduler.nowNanos() + " ns";

@@ -121,7 +121,7 @@ public final class XaTransactions implements AutoCloseable {
         try {
             do {
                 databases.forEach((database, found) ->
- UserCode.run("the recovery in database '" + database + "'", () -> recover(database, found)));
+                        UserCode.run("the recovery in database '" + database + "'", () -> recover(database, found)));
             } while (!closed.await(RECOVERY_SECONDS, TimeUnit.SECONDS));
         } catch (InterruptedException e) {
             // Only close() ends this thread.
