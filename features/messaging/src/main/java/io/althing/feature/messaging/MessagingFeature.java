@@ -1,7 +1,9 @@
 package io.althing.feature.messaging;
 
 import io.althing.feature.messaging.service.ConsumerUpkeep;
+import io.althing.feature.messaging.service.MessagingAccess;
 import io.althing.feature.messaging.service.SenderChecks;
+import io.althing.feature.messaging.service.nativeapi.MessagingMetrics;
 import io.althing.feature.messaging.service.nativeapi.MessagingService;
 import io.althing.feature.messaging.state.MessagingDirectory;
 import io.althing.feature.messaging.state.MessagingModule;
@@ -173,10 +175,10 @@ public final class MessagingFeature implements Feature {
     @Override
     public RunningFeature start(ProtocolContext context, ProtocolSettings settings) {
         context.provide(GroupRetention.class, new GroupRetention(settings.get(GROUP_RETENTION)));
-        return new Running(new MessagingService(context));
+        return new Running(new MessagingService(context), new MessagingMetrics(MessagingAccess.of(context)));
     }
 
-    private record Running(MessagingService messaging) implements RunningFeature {
+    private record Running(MessagingService messaging, MessagingMetrics metrics) implements RunningFeature {
         @Override
         public List<BindableService> nativeServices() {
             return List.of(messaging);
@@ -184,12 +186,13 @@ public final class MessagingFeature implements Feature {
 
         @Override
         public void writeMetrics(PrometheusText out) {
+            metrics.writeMetrics(out);
             messaging.writeMetrics(out);
         }
 
         @Override
         public void writeMetricsFor(Caller caller, PrometheusText out) {
-            messaging.writeMetricsFor(caller, out);
+            metrics.writeMetricsFor(caller, out);
         }
 
         @Override

@@ -173,7 +173,7 @@ public final class RegistryFeature implements Feature {
 
         @Override
         public void writeMetrics(PrometheusText out) {
-            new RegistryMetrics(context.member()).writeMetrics(out);
+            metrics().writeMetrics(out);
             out.gauge("althing_service_subscriptions", "Clients that subscribe to a service at this member.")
                     .sample(services.subscribers().count());
             checks.writeMetrics(out);
@@ -181,7 +181,11 @@ public final class RegistryFeature implements Feature {
 
         @Override
         public void writeMetricsFor(Caller caller, PrometheusText out) {
-            new RegistryMetrics(context.member()).writeMetricsFor(caller, out);
+            metrics().writeMetricsFor(caller, out);
+        }
+
+        private RegistryMetrics metrics() {
+            return new RegistryMetrics(context.member(), context.access(RegistryModule.MACHINE));
         }
 
         @Override

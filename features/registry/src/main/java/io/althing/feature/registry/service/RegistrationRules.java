@@ -122,8 +122,8 @@ public final class RegistrationRules {
         }
     }
 
-    /// Returns whether a request of a team refers to a node or check that may belong to somebody
-    /// else. The result is the same whether or not that node or check exists.
+    /// Returns whether a request of a team refers to a node or check that may belong to
+    /// others. The result is the same whether or not that node or check exists.
     ///
     /// @param mayUse tests whether the caller may read or write a permission key
     /// @param isNodeOfAgent whether the node's own agent has forwarded the request

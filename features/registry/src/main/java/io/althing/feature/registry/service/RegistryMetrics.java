@@ -1,6 +1,8 @@
 package io.althing.feature.registry.service;
 
+import io.althing.feature.registry.state.FailingInstances;
 import io.althing.feature.registry.state.RegistryModule;
+import io.althing.feature.registry.state.RegistryRequest;
 import io.althing.feature.registry.state.RegistryView;
 import io.althing.feature.registry.state.datacenter.Datacenter;
 import io.althing.feature.registry.state.datacenter.DatacentersView;
@@ -8,18 +10,18 @@ import io.althing.feature.registry.state.datacenter.RegistryLocation;
 import io.althing.node.Member;
 import io.althing.platform.metrics.MetricsSource;
 import io.althing.platform.metrics.PrometheusText;
+import io.althing.platform.read.ReadPermission;
+import io.althing.platform.read.StateAccess;
 import io.althing.store.auth.Caller;
-import io.althing.store.command.Authorizer;
-import io.althing.store.data.KeyRange;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
 /// The metrics of the registry and of the copies of other data centres.
-public record RegistryMetrics(Member member) implements MetricsSource {
-    /// The maximum number of failing checks that the metrics count. More time series would burden
+public record RegistryMetrics(Member member, StateAccess<RegistryRequest> access) implements MetricsSource {
+    /// The maximum number of failing instances that the metrics count. More time series would burden
     /// the monitoring system and add little information.
-    private static final int FAILING_CHECKS_MAX = 500;
+    private static final int FAILING_INSTANCES_MAX = 500;
 
     private static final double MILLIS_PER_SECOND = 1e3;
     private static final double MICROS_PER_SECOND = 1e6;
@@ -33,21 +35,15 @@ public record RegistryMetrics(Member member) implements MetricsSource {
                 .sample(totals.instances(), "kind", "instance")
                 .sample(totals.nodes(), "kind", "node")
                 .sample(totals.checks(), "kind", "check");
-        writeFailing(registry.failingInstances(FAILING_CHECKS_MAX), out);
+        writeFailing(FailingInstances.byService(registry.keys(), _ -> true, FAILING_INSTANCES_MAX), out);
         writeMetrics(out, new DatacentersView(member.store()).nearestFirst());
     }
 
     @Override
     public void writeMetricsFor(Caller caller, PrometheusText out) {
-        Authorizer authorizer = member.store().authorizer();
         Predicate<String> mayRead =
-                service -> authorizer.checkRead(caller, KeyRange.single(RegistryView.serviceName(service))) == null;
-        writeFailing(
-                member.store()
-                        .read(
-                                RegistryModule.NUMBER,
-                                keys -> new RegistryView(keys).failingInstances(mayRead, FAILING_CHECKS_MAX)),
-                out);
+                service -> access.mayRead(caller, ReadPermission.of(RegistryView.serviceName(service)));
+        writeFailing(access.readNow(keys -> FailingInstances.byService(keys, mayRead, FAILING_INSTANCES_MAX)), out);
     }
 
     private static void writeFailing(Map<String, Integer> instancesByService, PrometheusText out) {

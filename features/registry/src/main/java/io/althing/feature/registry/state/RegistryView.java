@@ -142,37 +142,6 @@ public record RegistryView(KeyspaceView keys) {
         return SERVICES.startingWith(prefix).scan(keys).map(Row::key);
     }
 
-    /// Returns, for each service, how many of its instances have a failing check of their own.
-    /// Services without such instances are omitted.
-    ///
-    /// @param checksMax the maximum number of failing checks to examine
-    public SortedMap<String, Integer> failingInstances(int checksMax) {
-        var counts = new TreeMap<String, Integer>();
-        RegistryTables.FAILING_CHECKS.all().keys(keys, checksMax).stream()
-                .map(RegistryTables.FailingCheck::instance)
-                .distinct()
-                .map(id -> RegistryTables.ownerOf(RegistryTables.INSTANCE_NAMES, id.node(), id.name(), keys))
-                .filter(Objects::nonNull)
-                .forEach(service -> counts.merge(service, 1, Integer::sum));
-        return counts;
-    }
-
-    /// Works like [#failingInstances(int)] for some services. The failing instances of other
-    /// services do not count for the limit.
-    public SortedMap<String, Integer> failingInstances(Predicate<String> isWanted, int instancesMax) {
-        var counts = new TreeMap<String, Integer>();
-        RegistryTables.FAILING_CHECKS
-                .all()
-                .scan(keys)
-                .map(row -> row.key().instance())
-                .distinct()
-                .map(id -> RegistryTables.ownerOf(RegistryTables.INSTANCE_NAMES, id.node(), id.name(), keys))
-                .filter(service -> service != null && isWanted.test(service))
-                .limit(instancesMax)
-                .forEach(service -> counts.merge(service, 1, Integer::sum));
-        return counts;
-    }
-
     /// Returns the instances of a service, whatever their state and health.
     public List<Registered<ServiceInstance>> instances(String service) {
         return INSTANCES.where(service).rows(keys, ALL).stream()

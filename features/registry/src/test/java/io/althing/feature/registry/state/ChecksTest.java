@@ -225,7 +225,7 @@ class ChecksTest {
         registry.done(put(CHECK, "web-1", Health.CRITICAL));
         var keys = registry.store.keys(RegistryModule.NUMBER).charging(WorkBudget.forRead(1_000, 0));
 
-        assertThat(new RegistryView(keys).failingInstances(10))
+        assertThat(FailingInstances.byService(keys, _ -> true, 10))
                 .containsOnlyKeys("web")
                 .containsValue(1);
     }

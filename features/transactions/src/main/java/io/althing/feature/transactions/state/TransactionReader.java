@@ -446,16 +446,6 @@ public final class TransactionReader {
                 STUCK_CALLS.all().count(keys));
     }
 
-    /// Returns the number of stuck branches in the transactions that the caller may read.
-    public int stuckBranches(Predicate<Transaction> mayRead) {
-        return STUCK.all()
-                .scan(keys)
-                .map(row -> Objects.requireNonNull(find(row.key())))
-                .filter(mayRead)
-                .mapToInt(Transaction::stuck)
-                .sum();
-    }
-
     /// Returns the transaction that holds a row lock now, or null if the lock is free.
     public @Nullable Transaction lockOwner(String lock) {
         String id = LOCKS.get(keys, lock);

@@ -83,7 +83,7 @@ public final class RegistrationPermissions {
         }
     }
 
-    /// Refuses a team's request that refers to a node or check of somebody else, whether or not that
+    /// Refuses a team's request that refers to a node or check of others, whether or not that
     /// exists.
     ///
     /// @param agentNode the result of [#findAgentNode]

@@ -71,7 +71,7 @@ public record Scope(
                     return view.node(node) == null ? RegistryView.changesOfNodes() : RegistryView.changesOfNode(node);
                 },
                 view -> view.revisionOfNode(view.spellingOfNode(name)),
-                // Whoever may write the node in any spelling may also write it in lower case.
+                // A user who may write the node in any spelling may also write it in lower case.
                 permissions ->
                         !permissions.isInTeam() && permissions.allows(RegistryView.nodeName(AsciiCase.lower(name))));
     }

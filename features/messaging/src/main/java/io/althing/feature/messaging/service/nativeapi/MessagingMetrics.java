@@ -19,7 +19,7 @@ import java.util.function.Predicate;
 
 /// Reports the sizes of topics and the backlogs of consumer groups as metrics. All members that are
 /// up to date report the same values.
-record MessagingMetrics(MessagingAccess access) implements MetricsSource {
+public record MessagingMetrics(MessagingAccess access) implements MetricsSource {
     /// The maximum numbers of topics and groups that are reported, which limit the number of series
     /// in the monitoring system.
     private static final int TOPICS_MAX = 200;

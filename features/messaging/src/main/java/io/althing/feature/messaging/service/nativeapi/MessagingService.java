@@ -386,14 +386,8 @@ public final class MessagingService extends MessagingGrpc.MessagingImplBase impl
 
     @Override
     public void writeMetrics(PrometheusText out) {
-        new MessagingMetrics(access).writeMetrics(out);
         out.gauge("althing_message_consumers", "Consumers that are connected to this member over the native API.")
                 .sample(consumers.size());
-    }
-
-    @Override
-    public void writeMetricsFor(Caller caller, PrometheusText out) {
-        new MessagingMetrics(access).writeMetricsFor(caller, out);
     }
 
     /// Ends all consumer streams before the member stops, so that the consumers continue at another

@@ -61,6 +61,8 @@ import org.jspecify.annotations.Nullable;
 /// Implements the gRPC service `althing.v1.Transactions`.
 public final class TransactionsService extends TransactionsGrpc.TransactionsImplBase
         implements MetricsSource, AutoCloseable {
+    private static final int STUCK_PER_READ = 1_000;
+
     private static final int WAIT_MILLIS_MAX = 60_000;
 
     private final ProtocolContext context;
@@ -284,8 +286,19 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
 
     @Override
     public void writeMetricsFor(Caller caller, PrometheusText out) {
-        int stuck = access.state()
-                .readNow(keys -> new TransactionReader(keys).stuckBranches(each -> access.mayRead(caller, each)));
+        int stuck = access.state().readNow(keys -> {
+            var reader = new TransactionReader(keys);
+            int count = 0;
+            String token = "";
+            do {
+                var page = reader.list(null, true, token, STUCK_PER_READ, each -> access.mayRead(caller, each));
+                count += page.transactions().stream()
+                        .mapToInt(each -> each.stuck())
+                        .sum();
+                token = page.token();
+            } while (!token.isEmpty());
+            return count;
+        });
         writeStuckBranches(stuck, out);
     }
 
