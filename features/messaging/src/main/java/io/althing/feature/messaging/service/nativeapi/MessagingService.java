@@ -232,11 +232,8 @@ public final class MessagingService extends MessagingGrpc.MessagingImplBase impl
                     false,
                     0,
                     false);
-            return access.take(
-                            caller,
-                            access.hasNativeRules() ? take.asNative(0) : take,
-                            Math.min(request.getWaitMillis(), FetchCall.WAIT_MILLIS_MAX),
-                            abandoned)
+            int waitMillis = Math.min(request.getWaitMillis(), FetchCall.WAIT_MILLIS_MAX);
+            return access.take(caller, access.hasNativeRules() ? take.asNative(0) : take, waitMillis, abandoned)
                     .thenApply(delivery -> delivery == null
                             ? TakeResponse.getDefaultInstance()
                             : TakeResponse.newBuilder()
