@@ -103,6 +103,34 @@ class TwoHistoriesTest {
     }
 
     @Test
+    @Tag("thorough")
+    void aBackupShowsTheWritesThatAnOlderMemberLacks() throws IOException {
+        Path backup = folder.resolve("backup");
+        try (TestCluster cluster = TestCluster.inJvm(1, "--backup-to=" + backup, "--backup-interval=100ms")
+                .startAll()) {
+            CliRunner ctl = CliRunner.of(cluster);
+            ok(ctl, "put", "shared", "1");
+            cluster.stop(0);
+            Path earlier = folder.resolve("earlier");
+            copy(cluster.directory(0), earlier);
+            cluster.startAll();
+            ok(ctl, "put", "later", "1");
+            var member = cluster.member(0);
+            long index = member.store().applied().index();
+            Polling.await(
+                    "the write is in the backup",
+                    () -> member.metrics().backup.archivedIndex >= index
+                            && ctl.run("backup", "verify", "--from=" + backup).code() == 0);
+
+            assertThat(ok(ctl, "history", "compare", earlier, backup).out())
+                    .containsSubsequence("nothing that the other side lacks", backup.toString(), "key later: written");
+            assertThat(ctl.run("history", "compare", earlier.toString(), "--revision=2")
+                            .err())
+                    .contains("neither side is one");
+        }
+    }
+
+    @Test
     void anOldPrimaryShowsItsLostWritesBeforeItRejoins() {
         try (TestCluster first = TestCluster.inJvm(1).startAll();
                 TestCluster second =
