@@ -6,7 +6,6 @@ import io.althing.raft.log.LogPosition;
 import io.althing.raft.log.RaftLog;
 import io.althing.raft.membership.Configuration;
 import io.althing.raft.membership.MemberId;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -18,11 +17,13 @@ import org.jspecify.annotations.Nullable;
 /// One member's consensus state: Raft with pre-vote, check-quorum, ReadIndex, pipelining, learners,
 /// joint configurations and leadership transfer. Used by one thread only.
 ///
-/// This class dispatches each input. The rules are in [Elections], [LeaderReplication] and
-/// [FollowerReplication], their shared state in [RaftState]. [EffectBuffer] orders the effects.
+/// This class dispatches each input. The rules are in [Elections], [ProposalAdmission],
+/// [LeaderReplication], [FollowerReplication] and [Abstention], their shared state in [RaftState].
+/// [EffectBuffer] orders the effects.
 public final class Raft {
     private final RaftState raftState;
     private final LeaderReplication leaderReplication;
+    private final ProposalAdmission proposalAdmission;
     private final Elections elections;
     private final FollowerReplication followerReplication;
 
@@ -56,6 +57,7 @@ public final class Raft {
                 options.windowMaxBytes());
         this.raftState = new RaftState(self, options, random, log, recoveredState.hardState(), nowNanos, names);
         this.leaderReplication = new LeaderReplication(raftState);
+        this.proposalAdmission = new ProposalAdmission(raftState, leaderReplication);
         this.elections = new Elections(raftState, leaderReplication::becomeLeader);
         this.followerReplication = new FollowerReplication(raftState, recoveredState.committedIndex());
     }
@@ -87,7 +89,7 @@ public final class Raft {
         switch (raftInput) {
             case RaftInput.Tick tick -> tick();
             case RaftInput.Received(var from, var raftMessage) -> receive(from, raftMessage);
-            case RaftInput.Propose(var proposals) -> propose(proposals);
+            case RaftInput.Propose(var proposals) -> proposalAdmission.propose(proposals);
             case RaftInput.Read(var readId) -> read(readId);
             case RaftInput.Persisted(var sequence) -> persisted(sequence);
             case RaftInput.Applied(var index) -> raftState.log.applied(index, firstMissingIndex());
@@ -100,7 +102,8 @@ public final class Raft {
             case RaftInput.SnapshotSent sent -> snapshotSent(sent);
             case RaftInput.SnapshotReceived received -> snapshotReceived(received);
             case RaftInput.SnapshotInstalled(var point) -> followerReplication.onInstalled(point, raftState.leader());
-            case RaftInput.ChangeConfiguration(var proposalId, var target) -> changeConfiguration(proposalId, target);
+            case RaftInput.ChangeConfiguration(var proposalId, var target) ->
+                proposalAdmission.changeConfiguration(proposalId, target);
             case RaftInput.TransferLeadership(var to) -> {
                 if (raftState.role() instanceof LeaderState leaderState) {
                     leaderReplication.transfer(leaderState, to);
@@ -263,42 +266,6 @@ public final class Raft {
         }
     }
 
-    private void propose(List<RaftInput.Proposal> proposals) {
-        if (!(raftState.role() instanceof LeaderState leaderState)) {
-            RefusalReason reason = raftState.leader() == null ? RefusalReason.NO_LEADER : RefusalReason.NOT_LEADER;
-            proposals.forEach(proposal -> raftState.out.add(new RaftEffect.Refused(proposal.id(), reason)));
-            return;
-        }
-        List<LogEntry> entries = new ArrayList<>(proposals.size());
-        long bytes = leaderState.uncommittedBytes;
-        for (RaftInput.Proposal proposal : proposals) {
-            RefusalReason refusalReason = refusal(leaderState, proposal, bytes);
-            if (refusalReason != null) {
-                raftState.out.add(new RaftEffect.Refused(proposal.id(), refusalReason));
-                continue;
-            }
-            long index = raftState.log.lastIndex() + 1 + entries.size();
-            LogEntry logEntry = new LogEntry(raftState.term(), index, EntryKind.COMMAND, proposal.payload());
-            entries.add(logEntry);
-            bytes += logEntry.sizeBytes();
-            raftState.out.add(new RaftEffect.Accepted(proposal.id(), logEntry.position()));
-        }
-        if (!entries.isEmpty()) {
-            leaderReplication.append(leaderState, entries);
-        }
-    }
-
-    private @Nullable RefusalReason refusal(
-            LeaderState leaderState, RaftInput.Proposal proposal, long uncommittedBytes) {
-        if (proposal.onlyInTerm() != 0 && proposal.onlyInTerm() != raftState.term()) {
-            return RefusalReason.NOT_LEADER;
-        }
-        if (leaderState.transferTarget != null) {
-            return RefusalReason.TRANSFERRING;
-        }
-        return uncommittedBytes >= raftState.options.uncommittedMaxBytes() ? RefusalReason.OVERLOADED : null;
-    }
-
     private void read(long readId) {
         if (raftState.role() instanceof LeaderState leaderState) {
             leaderReplication.read(leaderState, new PendingReads.PendingRead(null, readId));
@@ -356,26 +323,6 @@ public final class Raft {
             stepDown(null, "a snapshot replaces the log");
         }
         followerReplication.onSnapshot(received.point(), raftState.leader());
-    }
-
-    private void changeConfiguration(long proposalId, Configuration target) {
-        if (!(raftState.role() instanceof LeaderState leaderState)) {
-            raftState.out.add(new RaftEffect.Refused(proposalId, RefusalReason.NOT_LEADER));
-            return;
-        }
-        Configuration current = raftState.log.configuration();
-        boolean isPending =
-                raftState.log.isConfigurationPending() || current.isJoint() || !leaderState.hasCommittedInTerm();
-        if (isPending || target.voters().isEmpty() || leaderState.transferTarget != null) {
-            RefusalReason reason = isPending
-                    ? RefusalReason.CHANGE_PENDING
-                    : target.voters().isEmpty() ? RefusalReason.BAD_CONFIGURATION : RefusalReason.TRANSFERRING;
-            raftState.out.add(new RaftEffect.Refused(proposalId, reason));
-            return;
-        }
-        long index = raftState.log.lastIndex() + 1;
-        raftState.out.add(new RaftEffect.Accepted(proposalId, new LogPosition(raftState.term(), index)));
-        leaderReplication.appendConfiguration(leaderState, current.nextStepTo(target));
     }
 
     private void unreachable(MemberId peer) {

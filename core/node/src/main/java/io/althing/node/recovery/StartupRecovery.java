@@ -13,6 +13,8 @@ import io.althing.node.environment.Environment;
 import io.althing.node.membership.FeatureGate;
 import io.althing.node.request.ClusterClock;
 import io.althing.node.request.ClusterClock.LoggedTime;
+import io.althing.raft.Raft;
+import io.althing.raft.RaftOptions;
 import io.althing.raft.RecoveredState;
 import io.althing.raft.log.EntryKind;
 import io.althing.raft.log.LogEntry;
@@ -20,6 +22,7 @@ import io.althing.raft.log.LogPosition;
 import io.althing.raft.log.SnapshotMetadata;
 import io.althing.raft.log.TermRun;
 import io.althing.raft.membership.Configuration;
+import io.althing.raft.membership.MemberId;
 import io.althing.store.Store;
 import io.althing.store.StoreLoader;
 import io.althing.store.cluster.AppliedPosition;
@@ -27,11 +30,14 @@ import io.althing.store.engine.Engine;
 import io.althing.store.engine.EngineDirectory;
 import io.althing.store.engine.EngineFailure;
 import io.althing.store.engine.ReadOnlyEngineException;
+import io.althing.store.memory.HeapShare;
+import io.althing.store.memory.MemoryPool;
 import io.althing.store.module.EntryTime;
 import io.althing.store.module.StateMachineModules;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -228,6 +234,29 @@ public final class StartupRecovery {
                 appliedIndex,
                 Math.min(committedIndex, journal.lastIndex()),
                 List.copyOf(window));
+    }
+
+    /// Returns the consensus state that continues from the recovered one.
+    ///
+    /// @param names returns the name of a member, for the log
+    public static Raft raft(
+            MemberOptions options,
+            Environment environment,
+            RecoveredState recovered,
+            Function<MemberId, String> names) {
+        MemoryPool memory = environment.condition().memory().get(HeapShare.ENTRIES);
+        var created = new Raft(
+                options.self(),
+                RaftOptions.withTimes(
+                                options.consensus().electionTimeout().toNanos(),
+                                options.consensus().heartbeat().toNanos())
+                        .withinMemory(memory.bytesMax()),
+                environment.random(),
+                recovered,
+                environment.monotonicClock().nanoTime(),
+                names);
+        memory.measure(created::entryBytes);
+        return created;
     }
 
     /// Returns a clock that continues from the last time in the log.

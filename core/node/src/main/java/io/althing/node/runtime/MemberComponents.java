@@ -30,16 +30,12 @@ import io.althing.raft.RaftEffect;
 import io.althing.raft.RaftEvent;
 import io.althing.raft.RaftInput;
 import io.althing.raft.RaftMessage;
-import io.althing.raft.RaftOptions;
 import io.althing.raft.RecoveredState;
 import io.althing.raft.log.LogEntry;
 import io.althing.raft.membership.MemberId;
 import io.althing.store.Store;
 import io.althing.store.command.MembershipChange;
-import io.althing.store.memory.HeapShare;
-import io.althing.store.memory.MemoryPool;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// Creates the parts of a member, connects them, and starts and stops them in the right order.
 final class MemberComponents {
@@ -55,10 +51,6 @@ final class MemberComponents {
     private final ElectionLogger elections;
     private final ClockMonitor clockMonitor;
     private final EntryStamps stamps;
-
-    /// Null only in the simulator: see [MemberOptions.StateCheck].
-    private final @Nullable PromiseCheck promises;
-
     private volatile Store store;
 
     final ClusterClock clusterClock;
@@ -99,7 +91,7 @@ final class MemberComponents {
         journal.readThrough(skipped::mark);
         this.applyMonitor = newApplyMonitor();
         RecoveredState recovered = StartupRecovery.recovered(journal, store, journalEnd.committedIndex());
-        Raft raft = newRaft(recovered);
+        Raft raft = StartupRecovery.raft(options, environment, recovered, this::nameOf);
         this.clusterClock = StartupRecovery.clusterClock(options, environment, journal, store);
         clusterClock.voters(raft.status().configuration().voters());
         this.steadyClock =
@@ -136,7 +128,8 @@ final class MemberComponents {
                 environment,
                 clusterMembership,
                 options.consensus().electionTimeout().toNanos());
-        this.periodicTasks = new PeriodicTasks(raft, newSkipHost(member), skipped, journalWriter, environment, options);
+        this.periodicTasks = new PeriodicTasks(
+                raft, newSkipHost(member), skipped, journalWriter, environment, options, directory, incarnation);
         this.applier = new Applier(
                 store,
                 journal,
@@ -153,29 +146,6 @@ final class MemberComponents {
                 periodicTasks.changes,
                 environment.monotonicClock()::nanoTime,
                 member::randomId);
-        this.promises = options.stateCheck().checksPromises() ? newPromiseCheck(raft, directory, incarnation) : null;
-    }
-
-    private PromiseCheck newPromiseCheck(Raft raft, DataDirectory directory, long incarnation) {
-        var host = new PromiseHost(core, journalWriter, clusterMembership, this::store);
-        long electionNanos = options.consensus().electionTimeout().toNanos();
-        return new PromiseCheck(raft, environment, directory, host, incarnation, electionNanos);
-    }
-
-    private Raft newRaft(RecoveredState recovered) {
-        MemoryPool memory = environment.condition().memory().get(HeapShare.ENTRIES);
-        var created = new Raft(
-                options.self(),
-                RaftOptions.withTimes(
-                                options.consensus().electionTimeout().toNanos(),
-                                options.consensus().heartbeat().toNanos())
-                        .withinMemory(memory.bytesMax()),
-                environment.random(),
-                recovered,
-                environment.monotonicClock().nanoTime(),
-                this::nameOf);
-        memory.measure(created::entryBytes);
-        return created;
     }
 
     private ApplyMonitor newApplyMonitor() throws MemberStartException {
@@ -259,14 +229,11 @@ final class MemberComponents {
                 periodicTasks,
                 clockMonitor,
                 streams,
-                promises,
                 environment,
                 this::sendToLeader,
                 this::stopAsRemoved);
         environment.core().execute(() -> {
-            if (promises != null) {
-                promises.start();
-            }
+            periodicTasks.withPromises(PromiseCheck::start);
             environment.peerNetwork().start(directory.identity().directory(), peerEventHandler);
             core.wake();
         });
@@ -301,9 +268,7 @@ final class MemberComponents {
         SerialSchedulers.runLast(environment.journal(), () -> {});
         SerialSchedulers.runLast(environment.journalEnd(), () -> {
             journalEnd.close(core.status());
-            if (promises != null) {
-                promises.close();
-            }
+            periodicTasks.withPromises(PromiseCheck::close);
         });
         // Let the background thread close the file that it was preparing for the next journal segment.
         SerialSchedulers.runLast(environment.background(), () -> {});
@@ -423,8 +388,8 @@ final class MemberComponents {
         @Override
         public void report(RaftEvent raftEvent) {
             elections.log(raftEvent);
-            if (promises != null && raftEvent instanceof RaftEvent.Rejoined(var barrier)) {
-                promises.rejoined(barrier);
+            if (raftEvent instanceof RaftEvent.Rejoined(var barrier)) {
+                periodicTasks.withPromises(check -> check.rejoined(barrier));
             }
         }
 
@@ -434,9 +399,6 @@ final class MemberComponents {
             applyMonitor.tick(nowNanos);
             clockMonitor.tick(nowNanos);
             streams.tick(nowNanos);
-            if (promises != null) {
-                promises.tick(nowNanos);
-            }
         }
     }
 }

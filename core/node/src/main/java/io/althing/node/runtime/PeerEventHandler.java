@@ -57,7 +57,6 @@ final class PeerEventHandler implements PeerListener {
             PeriodicTasks periodicTasks,
             ClockMonitor clocks,
             PeerStreams streams,
-            @Nullable PromiseCheck promises,
             Environment environment,
             WriteQueue.BatchSender batchSender,
             Runnable onRemoval) {
@@ -73,7 +72,7 @@ final class PeerEventHandler implements PeerListener {
         this.warmUp = periodicTasks.warmUp;
         this.clocks = clocks;
         this.streams = streams;
-        this.promises = promises;
+        this.promises = periodicTasks.promises;
         this.environment = environment;
         this.batchSender = batchSender;
         this.onRemoval = onRemoval;

@@ -15,8 +15,15 @@ import io.althing.node.membership.HealthQueries;
 import io.althing.node.membership.MembershipChanges;
 import io.althing.node.membership.MembershipReconciler;
 import io.althing.node.membership.PeerAddressCheck;
+import io.althing.node.recovery.DataDirectory;
+import io.althing.node.recovery.PromiseCheck;
 import io.althing.node.recovery.SkippedCommands;
 import io.althing.raft.Raft;
+import io.althing.raft.RaftInput;
+import io.althing.raft.membership.MemberId;
+import io.althing.store.cluster.MembershipState;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// The tasks that a member runs ten times per second. Used on the core thread only.
 final class PeriodicTasks {
@@ -30,13 +37,18 @@ final class PeriodicTasks {
     final SkipAgreement skips;
     final WarmUpMonitor warmUp;
 
+    /// Null only in the simulator: see [MemberOptions.StateCheck].
+    final @Nullable PromiseCheck promises;
+
     PeriodicTasks(
             Raft raft,
             SkipHost host,
             SkippedCommands skipped,
             JournalWriter journal,
             Environment environment,
-            MemberOptions options) {
+            MemberOptions options,
+            DataDirectory directory,
+            long incarnation) {
         RaftLoop core = host.core();
         ClusterMembership clusterMembership = host.membership();
         Member member = host.member();
@@ -77,6 +89,10 @@ final class PeriodicTasks {
                 options.stateCheck().checksInitialState());
         this.skips = new SkipAgreement(raft, environment, skipped, states, host);
         this.warmUp = new WarmUpMonitor(raft, member, core::step, environment, options);
+        var promiseHost = new PromiseHost(core, journal, clusterMembership, member);
+        this.promises = options.stateCheck().checksPromises()
+                ? new PromiseCheck(raft, environment, directory, promiseHost, incarnation, electionNanos)
+                : null;
         core.readIndexQueue.holdUnless(states::isTrusted);
     }
 
@@ -90,6 +106,13 @@ final class PeriodicTasks {
         health.tick(nowNanos);
         skips.tick(nowNanos);
         warmUp.tick(nowNanos);
+        withPromises(check -> check.tick(nowNanos));
+    }
+
+    void withPromises(Consumer<PromiseCheck> action) {
+        if (promises != null) {
+            action.accept(promises);
+        }
     }
 
     void transferLeadership(long nowNanos, Runnable done) {
@@ -100,5 +123,40 @@ final class PeriodicTasks {
         changes.stop();
         health.stop();
         skips.stop();
+    }
+
+    /// Gives the [PromiseCheck] access to the other parts of the member.
+    private record PromiseHost(RaftLoop core, JournalWriter journal, ClusterMembership members, Member member)
+            implements PromiseCheck.Host {
+        @Override
+        public void step(RaftInput input) {
+            core.step(input);
+        }
+
+        @Override
+        public MembershipState membership() {
+            return member.store().membership();
+        }
+
+        @Override
+        public String nameOf(MemberId id) {
+            return members.nameOf(id);
+        }
+
+        @Override
+        public long submittedSequence() {
+            return journal.submittedSequence();
+        }
+
+        @Override
+        public long durableSequence() {
+            return journal.durableSequence();
+        }
+
+        @Override
+        public Raft.RaftStatus submittedStatus() {
+            // The loop publishes its status right after it has handed the writes of a batch to the journal.
+            return core.status();
+        }
     }
 }

@@ -313,6 +313,8 @@ public final class FaultInjector {
         scheduler.after(millis * MILLI, () -> victim.disk.full(false));
     }
 
+    /// Starts two members on each other's disks, where both must refuse to start, and swaps the disks
+    /// back. Both members are down afterwards.
     private boolean swap(SimMember one, SimMember other) {
         boolean isPossible = !one.equals(other) && isIntact(one) && isIntact(other);
         if (!isPossible) {
@@ -320,7 +322,10 @@ public final class FaultInjector {
         }
         List.of(one, other).forEach(each -> each.crash(CrashPolicy.ALL));
         say("swaps the disks of m" + one.id.value() + " and m" + other.id.value() + ", and back");
-        one.startOnSwappedDisks(other, new SimMember.StartConditions(1, MILLI, false));
+        one.disk.swap(other.disk);
+        var conditions = new SimMember.StartConditions(1, MILLI, false);
+        List.of(one, other).forEach(each -> each.requireRefusal("another's disk", conditions));
+        one.disk.swap(other.disk);
         return true;
     }
 

@@ -71,7 +71,7 @@ public final class SimMember {
     private final IntFunction<MemberOptions> options;
     private final RandomGenerator random;
     private final List<Provider> providers;
-    private final PassTimes passTimes;
+    private final ControllerObserver controllerObserver;
     private MemoryDirectory home = new MemoryDirectory();
     private @Nullable SimProcess simProcess;
     private @Nullable RunningMember node;
@@ -106,7 +106,7 @@ public final class SimMember {
         this.network = network;
         this.options = options;
         this.id = id;
-        this.passTimes = new PassTimes(simScheduler);
+        this.controllerObserver = new ControllerObserver(simScheduler);
         this.random = simScheduler.randomness().of("member", id.value());
         this.disk = new SimDisk(simScheduler.randomness().of("disk", id.value()));
     }
@@ -226,11 +226,13 @@ public final class SimMember {
                         scheduler.randomness().of("controllers of " + feature.name() + " at " + id, lives),
                         process.executor(2_000_000),
                         type -> Objects.requireNonNull(provided(type), () -> "no workload provides " + type),
-                        this::failRun,
+                        controllerObserver::failRun,
                         null);
                 ControllerGroup.start(
                         environment,
-                        feature.controllers().stream().map(passTimes::observe).toList());
+                        feature.controllers().stream()
+                                .map(controllerObserver::observe)
+                                .toList());
             }
         }
     }
@@ -238,15 +240,7 @@ public final class SimMember {
     /// Returns the simulated time at which the current pass of a controller began, before any
     /// confirmation of leadership.
     public long passBeganNanos(String controller) {
-        return passTimes.beganNanos(controller);
-    }
-
-    /// Fails the run because a controller has thrown. The error is thrown in a separate event,
-    /// because a future would swallow it here.
-    private void failRun(String controller, Throwable defect) {
-        scheduler.after(0, () -> {
-            throw new AssertionError("controller " + controller + " of member " + id + " failed: " + defect, defect);
-        });
+        return controllerObserver.beganNanos(controller);
     }
 
     private void begin(Environment environment) {
@@ -313,14 +307,6 @@ public final class SimMember {
 
     private void note(String what) {
         scheduler.trace(TraceKind.MEMBER, "m" + id.value(), what);
-    }
-
-    /// Starts this member and `other` on each other's disks, where both must refuse to start. Then
-    /// swaps the disks back. Both members are down before and after the call.
-    void startOnSwappedDisks(SimMember other, StartConditions startConditions) {
-        disk.swap(other.disk);
-        List.of(this, other).forEach(each -> each.requireRefusal("another's disk", startConditions));
-        disk.swap(other.disk);
     }
 
     /// Starts the member, and checks that it refuses to start and changes none of its files.

@@ -7,13 +7,13 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 
-/// Records when each controller of one member began its current pass. A pass begins with a call of
-/// [Controller#waitMillis].
-final class PassTimes {
+/// Observes the controllers of one member: when each began its current pass, and whether one throws. A
+/// pass begins with a call of [Controller#waitMillis].
+final class ControllerObserver {
     private final SimScheduler scheduler;
     private final Map<String, Long> beganNanos = new TreeMap<>();
 
-    PassTimes(SimScheduler scheduler) {
+    ControllerObserver(SimScheduler scheduler) {
         this.scheduler = scheduler;
     }
 
@@ -41,6 +41,14 @@ final class PassTimes {
                     controller.close();
                 }
             };
+        });
+    }
+
+    /// Fails the run because a controller has thrown. The error is thrown in a separate event,
+    /// because a future would swallow it here.
+    void failRun(String controller, Throwable defect) {
+        scheduler.after(0, () -> {
+            throw new AssertionError("controller " + controller + " failed: " + defect, defect);
         });
     }
 }
