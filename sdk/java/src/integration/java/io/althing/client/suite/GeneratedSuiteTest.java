@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("extended")
 @Timeout(900)
 class GeneratedSuiteTest {
+    private static final int ORDERS = 200;
     private static final double RUNS_PER_ORDER_MAX = 1.5;
     private static final AtomicInteger NAMES = new AtomicInteger();
 
@@ -188,12 +189,12 @@ class GeneratedSuiteTest {
     }
 
     @Test
+    @Tag("thorough")
     void theExampleOfTheReadmeQueuesForItsHotKey() {
-        int orders = 70 * Integer.getInteger("althing.effort", 1);
         drivers.each(driver -> {
-            createOrders(driver.name(), orders);
+            createOrders(driver.name());
             driver.call("sell orders @");
-            checkOrders(driver.name(), orders, List.of(driver));
+            checkOrders(driver.name(), List.of(driver));
         });
     }
 
@@ -202,21 +203,21 @@ class GeneratedSuiteTest {
     void consumersInAllLanguagesQueueForTheSameHotKey() {
         operator.createTopic("shared");
         drivers.each(driver -> driver.call("sell orders shared"));
-        createOrders("shared", 200);
-        checkOrders("shared", 200, drivers.all());
+        createOrders("shared");
+        checkOrders("shared", drivers.all());
     }
 
     /// The group allows one attempt, so a conflict that costs an attempt leaves a dead letter.
-    private static void createOrders(String topic, int orders) {
+    private static void createOrders(String topic) {
         operator.createTopic(topic);
         operator.althing()
                 .messagingAdmin()
                 .save(GroupSettings.of(topic).maxAttempts(1))
                 .await();
-        operator.publish(topic, IntStream.range(0, orders).boxed().toList());
+        operator.publish(topic, IntStream.range(0, ORDERS).boxed().toList());
     }
 
-    private static void checkOrders(String topic, int orders, List<Driver> consumers) {
+    private static void checkOrders(String topic, List<Driver> consumers) {
         long startNanos = System.nanoTime();
         Driver.await("the first order is sold", () -> operator.version(topic + "/sold") > 0);
         Driver.await("all orders are settled", () -> operator.isConsumed(topic));
@@ -224,9 +225,9 @@ class GeneratedSuiteTest {
         int runs = consumers.stream()
                 .mapToInt(driver -> driver.events("orders").size())
                 .sum();
-        System.out.printf("%s: %d runs for %d orders in %d ms%n", topic, runs, orders, millis);
+        System.out.printf("%s: %d runs for %d orders in %d ms%n", topic, runs, ORDERS, millis);
         assertThat(operator.deadLetters(topic)).isEmpty();
-        assertThat(operator.value(topic + "/sold")).isEqualTo(Integer.toString(orders));
-        assertThat(runs).isLessThanOrEqualTo((int) (RUNS_PER_ORDER_MAX * orders));
+        assertThat(operator.value(topic + "/sold")).isEqualTo(Integer.toString(ORDERS));
+        assertThat(runs).isLessThanOrEqualTo((int) (RUNS_PER_ORDER_MAX * ORDERS));
     }
 }
