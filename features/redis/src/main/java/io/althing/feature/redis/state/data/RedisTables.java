@@ -109,8 +109,8 @@ public final class RedisTables {
             .since(FeatureLevel.THIRD)
             .retention(Retention.ownedByUsers("The keys of a team share at most 1,024 rows by their hash.")
                     .harmlessBecause(
-                            "At worst, a transaction that watches a missing key of the same team is aborted, and its client"
-                                    + " tries again."));
+                            "At worst, a transaction that watches a missing key of the same team is aborted, and its"
+                                    + " client tries again."));
 
     /// The messages of the latest operation that has published any, numbered within that operation.
     /// Members watch this table, so they see a message together with the other changes of its
