@@ -237,8 +237,8 @@ public final class Quarantine {
         return DataDirectory.recordedJournal(disk, absolute);
     }
 
-    /// Moves a journal. If that fails, the marker gets its earlier text back, so that the member can
-    /// start as before.
+    /// Moves a journal. If that fails, the marker gets its earlier text back, so that the member
+    /// can start as before.
     ///
     /// @param earlier null if there was no marker
     private static void moveJournal(Disk disk, Path journal, Path target, Path marker, @Nullable String earlier)

@@ -36,8 +36,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Loads the two sides of a comparison into temporary stores, and compares them. A side is a running
-/// cluster, a data directory, a snapshot file or a backup. No side is changed.
+/// Loads the two sides of a comparison into temporary stores, and compares them. A side is a
+/// running cluster, a data directory, a snapshot file or a backup. No side is changed.
 public final class HistorySides {
     public static final int LISTED_DEFAULT = 20;
     private static final List<String> BACKUP_FLAGS = List.of("at", "revision", "cluster");

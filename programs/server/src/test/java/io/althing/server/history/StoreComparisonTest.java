@@ -56,7 +56,7 @@ class StoreComparisonTest {
             }
         }
 
-        /// Returns the keys that this side has changed, and that the other side has in another state.
+        /// Returns the keys that this side has changed, and that differ at the other side.
         List<String> changedAgainst(History other, Set<String> common) {
             return touched.stream()
                     .filter(key -> values.containsKey(key) || common.contains(key) && !other.deleted.contains(key))

@@ -60,7 +60,7 @@ public final class RedisTables {
 
     /// How far [FirstLevelExpiries] has come.
     ///
-    /// @param lastRevision the timers that were written up to this revision are from feature level 1
+    /// @param lastRevision the last revision whose timers are from feature level 1
     /// @param next the first timer that is not examined yet
     public record Conversion(long lastRevision, Expiry next) {}
 
