@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Redis' transactions and stored scripts tell nobody what another team does.
+/// Redis' transactions and stored scripts reveal nothing of a team to other users.
 @Timeout(120)
 class RedisTeamsTest {
     private static final int SHARED_GROUPS = 1 << 14;
