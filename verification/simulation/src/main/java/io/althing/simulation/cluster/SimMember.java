@@ -71,7 +71,7 @@ public final class SimMember {
     private final IntFunction<MemberOptions> options;
     private final RandomGenerator random;
     private final List<Provider> providers;
-    private final ControllerObserver controllerObserver;
+    private final ControllerObserver observer;
     private MemoryDirectory home = new MemoryDirectory();
     private @Nullable SimProcess simProcess;
     private @Nullable RunningMember node;
@@ -106,7 +106,7 @@ public final class SimMember {
         this.network = network;
         this.options = options;
         this.id = id;
-        this.controllerObserver = new ControllerObserver(simScheduler);
+        this.observer = new ControllerObserver(simScheduler);
         this.random = simScheduler.randomness().of("member", id.value());
         this.disk = new SimDisk(simScheduler.randomness().of("disk", id.value()));
     }
@@ -226,13 +226,11 @@ public final class SimMember {
                         scheduler.randomness().of("controllers of " + feature.name() + " at " + id, lives),
                         process.executor(2_000_000),
                         type -> Objects.requireNonNull(provided(type), () -> "no workload provides " + type),
-                        controllerObserver::failRun,
+                        observer::failRun,
                         null);
                 ControllerGroup.start(
                         environment,
-                        feature.controllers().stream()
-                                .map(controllerObserver::observe)
-                                .toList());
+                        feature.controllers().stream().map(observer::observe).toList());
             }
         }
     }
@@ -240,7 +238,7 @@ public final class SimMember {
     /// Returns the simulated time at which the current pass of a controller began, before any
     /// confirmation of leadership.
     public long passBeganNanos(String controller) {
-        return controllerObserver.beganNanos(controller);
+        return observer.beganNanos(controller);
     }
 
     private void begin(Environment environment) {
