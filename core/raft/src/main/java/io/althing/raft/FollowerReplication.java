@@ -17,6 +17,7 @@ final class FollowerReplication {
     private final TreeMap<Long, Long> requestedReads = new TreeMap<>();
 
     private final long committedBeforeStart;
+    private final long termAtStart;
 
     /// The term of the last leader with whose log this member has compared its own since its start,
     /// and the index up to which the two logs are equal.
@@ -27,6 +28,7 @@ final class FollowerReplication {
     FollowerReplication(RaftState raftState, long committedBeforeStart) {
         this.raftState = raftState;
         this.committedBeforeStart = committedBeforeStart;
+        this.termAtStart = raftState.term();
         this.nextProbeRequestNanos = raftState.nowNanos;
     }
 
@@ -38,8 +40,12 @@ final class FollowerReplication {
         LogPosition previous = request.previous();
         long conflictIndex = conflictWithCommitted(request);
         if (conflictIndex > 0) {
-            // A deposed leader may send such entries too, but it cannot have committed them.
-            if (conflictIndex <= request.commitIndex()) {
+            // A deposed leader may send such entries too, but it cannot have committed them. Nor can it have been
+            // elected after they were committed. Such a leader may commit nothing without this member.
+            boolean isElectedLater = from.equals(raftState.vote())
+                    && raftState.term() > termAtStart
+                    && conflictIndex <= committedBeforeStart;
+            if (conflictIndex <= request.commitIndex() || isElectedLater) {
                 raftState.report(new RaftEvent.HistoryDiffers(from, raftState.term(), conflictIndex));
             }
             return;

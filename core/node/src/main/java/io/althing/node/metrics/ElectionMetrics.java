@@ -1,5 +1,6 @@
 package io.althing.node.metrics;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -8,6 +9,9 @@ public final class ElectionMetrics {
     public final LongAdder preVotes = new LongAdder();
     public final LongAdder votes = new LongAdder();
     public final LongAdder won = new LongAdder();
+
+    /// Whether the member runs on an old copy of its data, and has not rejoined yet.
+    public final AtomicBoolean isAbstaining = new AtomicBoolean();
 
     /// How often this member stopped being the leader, for any reason.
     public final LongAdder steppedDown = new LongAdder();

@@ -10,6 +10,10 @@ public final class DivergedHistory {
     /// The member has compared its committed entries with the leader's log.
     public static final String CERTAIN = "the leader lacks committed writes that this member has" + ADVICE;
 
+    /// The member has stopped with one of the other messages, and has been started again.
+    static final String STOPPED_BEFORE =
+            "this member has stopped before, because the leader may lack writes" + " that this member has" + ADVICE;
+
     private DivergedHistory() {}
 
     /// Returns the message for a member that knows only that an election was unsafe.

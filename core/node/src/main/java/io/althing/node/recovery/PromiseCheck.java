@@ -127,7 +127,8 @@ public final class PromiseCheck {
         this.durable = history.runs().getLast().start();
         this.pending = durable.promise();
         this.lastNonce = runId;
-        this.content = new PromiseFile.Content(history, peers);
+        this.hasStopped = stored.hasStopped();
+        this.content = snapshot();
         this.file = new PromiseFile(environment.disk(), directory, content);
         this.nextWarningNanos = environment.monotonicClock().nanoTime();
         this.awaitedUntilNanos = nextWarningNanos + electionNanos;
@@ -135,6 +136,11 @@ public final class PromiseCheck {
 
     /// Call this before Raft gets its first input.
     public void start() {
+        if (hasStopped) {
+            // The cause may no longer show, for example because the leader would now send a snapshot.
+            environment.fatalErrorHandler().rejectedByPeers(DivergedHistory.STOPPED_BEFORE);
+            return;
+        }
         Raft.RaftStatus status = raft.status();
         for (MemberId member : status.configuration().members()) {
             if (!member.equals(status.self())
@@ -150,6 +156,10 @@ public final class PromiseCheck {
         saveRegularly();
     }
 
+    private PromiseFile.Content snapshot() {
+        return new PromiseFile.Content(history, peers, hasStopped);
+    }
+
     private void saveRegularly() {
         environment.journalEnd().schedule(SAVE_NANOS, () -> {
             file.write(content);
@@ -160,7 +170,7 @@ public final class PromiseCheck {
     /// Saves the state for the last time. Call this on the thread of the file, after the core thread
     /// has ended.
     public void close() {
-        file.close(new PromiseFile.Content(history, peers));
+        file.close(snapshot());
     }
 
     /// Returns the exchange with a peer, or null if the peer may not understand the reports.
@@ -205,6 +215,9 @@ public final class PromiseCheck {
 
     /// Passes a peer's message to Raft, now or after the exchange with that peer.
     public void received(MemberId from, RaftMessage message) {
+        if (hasStopped) {
+            return;
+        }
         Exchange exchange = exchanges.get(from);
         if (exchange == null || !exchange.isRequired) {
             host.step(new RaftInput.Received(from, message));
@@ -280,7 +293,7 @@ public final class PromiseCheck {
                         + forgotten.promise().term() + " forgotten_index="
                         + forgotten.promise().index()
                         + " note=\"this member runs on an old copy of its data directory. It does not vote until it has"
-                        + " caught up with a majority of the other members, which needs no action\"");
+                        + " caught up with a leader that the others elect without it. If they cannot, run `ctl doctor`\"");
         nextWarningNanos = environment.monotonicClock().nanoTime() + WARNING_NANOS;
         history = history.abstaining();
         saveAtOnce();
@@ -296,7 +309,7 @@ public final class PromiseCheck {
     }
 
     private void saveAtOnce() {
-        content = new PromiseFile.Content(history, peers);
+        content = snapshot();
         environment.journalEnd().execute(() -> file.write(content));
     }
 
@@ -346,9 +359,17 @@ public final class PromiseCheck {
 
     private void stop(MemberId peer) {
         if (!hasStopped) {
-            hasStopped = true;
+            recordStop();
             environment.fatalErrorHandler().rejectedByPeers(DivergedHistory.possible(host.nameOf(peer)));
         }
+    }
+
+    /// Records that this member stops because its data may be the last copy of writes. It then refuses
+    /// to run until an operator has chosen a history, which gives it a new data directory. This blocks
+    /// until the record is durable.
+    public void recordStop() {
+        hasStopped = true;
+        file.write(snapshot());
     }
 
     private void report(MemberId peer, Exchange exchange) {
@@ -365,6 +386,7 @@ public final class PromiseCheck {
     /// Reports changes to the peers, and repeats the reports of incomplete exchanges.
     public void tick(long nowNanos) {
         advanceDurable();
+        environment.metrics().elections.isAbstaining.set(history.isAbstaining());
         Set<Long> removed = host.membership().removed();
         peers.keySet().removeIf(peer -> removed.contains(peer.value()));
         exchanges.keySet().removeIf(peer -> removed.contains(peer.value()) && !isInConfiguration(peer));
@@ -387,7 +409,7 @@ public final class PromiseCheck {
             releaseHeld();
         }
         if (!content.own().equals(history) || !content.peers().equals(peers)) {
-            content = new PromiseFile.Content(history, peers);
+            content = snapshot();
         }
         warnIfStuck(nowNanos);
     }

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.zip.CRC32C;
 
-/// The file `promises`, which keeps the state of a [PromiseCheck] across restarts. Not thread-safe.
+/// The file `promises`, which keeps the state of a [PromiseCheck] across restarts. Thread-safe.
 ///
 /// The file has two pages, each with a sequence number and a checksum. A write replaces the older
 /// page in place, so it needs no free space, and a loss of power leaves the other page intact.
@@ -35,7 +35,8 @@ final class PromiseFile {
     /// What the file stores.
     ///
     /// @param peers the latest promise that this member knows of each peer
-    record Content(RunHistory own, SortedMap<MemberId, RunPromise> peers) {
+    /// @param hasStopped whether the member has stopped because it may have the last copy of writes
+    record Content(RunHistory own, SortedMap<MemberId, RunPromise> peers, boolean hasStopped) {
         Content {
             peers = Collections.unmodifiableSortedMap(new TreeMap<>(peers));
         }
@@ -68,7 +69,7 @@ final class PromiseFile {
     /// over from another member.
     static Content read(Disk disk, DataDirectory directory) {
         Path path = directory.root().resolve(NAME);
-        var newest = new Content(RunHistory.EMPTY, new TreeMap<>());
+        var newest = new Content(RunHistory.EMPTY, new TreeMap<>(), false);
         if (!disk.exists(path)) {
             return newest;
         }
@@ -92,9 +93,9 @@ final class PromiseFile {
         }
     }
 
-    /// Writes and syncs the content, unless the file has it already.
-    void write(Content content) {
-        if (content.equals(written)) {
+    /// Writes and syncs the content, unless the file has it already. The record of a stop is final.
+    synchronized void write(Content content) {
+        if (content.equals(written) || written.hasStopped()) {
             return;
         }
         sequence++;
@@ -108,7 +109,7 @@ final class PromiseFile {
     }
 
     /// Writes the content for the last time, and closes the file.
-    void close(Content content) {
+    synchronized void close(Content content) {
         try (var _ = file) {
             write(content);
         } catch (IOException e) {
@@ -138,6 +139,7 @@ final class PromiseFile {
                 .putLong(own.electedTerm())
                 .put((byte) content.peers().size());
         content.peers().forEach((peer, promise) -> page.putLong(peer.value()).put(promise.encode()));
+        page.put((byte) (content.hasStopped() ? 1 : 0));
         return page.putInt(CHECKSUM_AT, checksum(page)).array();
     }
 
@@ -152,7 +154,7 @@ final class PromiseFile {
         for (int left = page.get(); left > 0; left--) {
             peers.put(new MemberId(page.getLong()), RunPromise.decode(page));
         }
-        return new Content(own, peers);
+        return new Content(own, peers, page.get() != 0);
     }
 
     private static int checksum(ByteBuffer page) {

@@ -390,6 +390,8 @@ final class MemberComponents {
             elections.log(raftEvent);
             if (raftEvent instanceof RaftEvent.Rejoined(var barrier)) {
                 periodicTasks.withPromises(check -> check.rejoined(barrier));
+            } else if (raftEvent instanceof RaftEvent.HistoryDiffers) {
+                periodicTasks.withPromises(PromiseCheck::recordStop);
             }
         }
 

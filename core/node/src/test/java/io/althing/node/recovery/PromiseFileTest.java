@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class PromiseFileTest {
-    private static final PromiseFile.Content EMPTY = new PromiseFile.Content(RunHistory.EMPTY, new TreeMap<>());
+    private static final PromiseFile.Content EMPTY = new PromiseFile.Content(RunHistory.EMPTY, new TreeMap<>(), false);
 
     private final Disk disk = new LocalDisk();
 
@@ -44,7 +44,7 @@ class PromiseFileTest {
         for (int peer = 1; peer <= PromiseFile.PEERS_MAX; peer++) {
             peers.put(new MemberId(peer), new RunPromise(peer, -peer, new Promise(5, false, index)));
         }
-        return new PromiseFile.Content(history, peers);
+        return new PromiseFile.Content(history, peers, index == 3);
     }
 
     @BeforeEach

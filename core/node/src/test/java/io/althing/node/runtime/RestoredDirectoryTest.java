@@ -189,6 +189,40 @@ class RestoredDirectoryTest {
         assertThat(cluster.put(leader, "later", "1")).isInstanceOf(Outcome.Answered.class);
     }
 
+    /// The member with the old copy is down when the one with the last copy returns.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theLastCopyIsKeptWithoutTheRestoredMember(boolean hasStoppedBefore) throws IOException {
+        var cluster = new VirtualCluster(root, 95, 3, 1_000);
+        MemberId keeper = cluster.awaitLeader();
+        pass(cluster, 2);
+        MemberId restored = others(keeper).getFirst();
+        MemberId behind = others(keeper).getLast();
+        cluster.crash(behind);
+        Closeable oldCopy = cluster.copyData(restored);
+        putKeys(cluster, keeper, 8);
+        pass(cluster, 1);
+        cluster.crash(restored);
+        cluster.crash(keeper);
+        oldCopy.close();
+        cluster.start(restored);
+        cluster.start(behind);
+        cluster.put(cluster.awaitLeader(), "new", "1");
+        if (hasStoppedBefore) {
+            cluster.start(keeper);
+            pass(cluster, 3);
+        }
+        cluster.crash(restored);
+        cluster.crash(behind);
+
+        cluster.start(behind);
+        cluster.start(keeper);
+        pass(cluster, 10);
+
+        assertThat(cluster.stopReason(keeper))
+                .startsWith(hasStoppedBefore ? "this member has stopped before" : "the leader lacks committed writes");
+    }
+
     private static List<MemberId> others(MemberId member) {
         return Stream.of(1, 2, 3)
                 .map(MemberId::new)

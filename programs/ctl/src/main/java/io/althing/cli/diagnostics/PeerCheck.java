@@ -11,6 +11,7 @@ import java.util.TreeSet;
 /// how far they lag behind. Also checks whether the members have a leader and a majority.
 record PeerCheck(List<MemberReport> members) {
     private static final long BEHIND_WARNING_ENTRIES = 5_000;
+    private static final String ABSTAINING = "althing_raft_abstaining";
     private static final String LAST_TERM = "althing_raft_last_term";
     private static final String LAST_INDEX = "althing_raft_last_index";
 
@@ -88,6 +89,13 @@ record PeerCheck(List<MemberReport> members) {
                 .map(MemberStatus::leader)
                 .distinct()
                 .toList();
+        List<String> abstaining = members.stream()
+                .filter(each -> each.metrics().has(ABSTAINING) && each.metrics().sum(ABSTAINING) > 0)
+                .map(MemberReport::name)
+                .toList();
+        if (!abstaining.isEmpty() && respondingVoters() - abstaining.size() <= voters / 2) {
+            return withoutMajority(abstaining, voters);
+        }
         if (leaders.contains(0L) || leaders.isEmpty()) {
             boolean isLost =
                     respondingVoters() <= voters / 2 && members.stream().noneMatch(MemberReport::knowsLeader);
@@ -106,6 +114,17 @@ record PeerCheck(List<MemberReport> members) {
         return responds(name)
                 ? LEADER.ok(name + " is the leader")
                 : LEADER.unknown("the members follow " + name + ", which does not respond", again);
+    }
+
+    /// Explains that too few voters are left beside those that run on old copies of their data.
+    private Finding withoutMajority(List<String> abstaining, int voters) {
+        return LEADER.failed(
+                "there is no majority, because these members run on old copies of their data and do not vote: "
+                        + String.join(", ", abstaining) + newestLog(),
+                voters - abstaining.size() > voters / 2
+                        ? "start the voters that do not respond; if they are lost for good, see docs/operate/members.md"
+                        : "too few voters have their latest data; start any that are down, run `ctl doctor` again, and"
+                                + " recover from a lost majority with the newest log, as docs/operate/members.md shows");
     }
 
     /// Returns the clause that names the best member for `--force-new-cluster`, by Raft's rule for

@@ -640,6 +640,20 @@ class ClusterDiagnosisTest {
     }
 
     @Test
+    void membersWithOldDataDoNotCountAsAMajority() {
+        String end = HEALTHY + "althing_raft_last_term 1\nalthing_raft_last_index %d\nalthing_raft_abstaining %d\n";
+        List<MemberReport> reports = new ArrayList<>();
+        for (int id = 1; id <= 3; id++) {
+            var lost = new MemberStatus(1, id, "3.6.4", false, 0, 7, 2, 9, 9, GB, GB, 2 * GB, List.of());
+            reports.add(report(lost, end.formatted(id, id < 3 ? 1 : 0), 0));
+        }
+
+        assertThat(findings(reports.toArray(MemberReport[]::new)))
+                .anyMatch(each -> each.text().contains("do not vote: m1, m2")
+                        && each.text().contains("the newest log is that of m3"));
+    }
+
+    @Test
     void aClusterWithoutBackupsIsReported() {
         String none = HEALTHY.replaceFirst("althing_backup_last.*\n", "");
 

@@ -85,6 +85,8 @@ public record AlthingMetrics(
                 .sample(end.term());
         out.gauge("althing_raft_last_index", "Index of the last entry in this member's log.")
                 .sample(end.index());
+        out.gauge("althing_raft_abstaining", "1 while this member runs on an old copy of its data, and does not vote.")
+                .sample(nodeMetrics.elections.isAbstaining.get() ? 1 : 0);
         out.gauge("althing_caught_up", "1 once this member has caught up after its start, and so serves clients.")
                 .sample(member.isCaughtUp() ? 1 : 0);
         out.gauge("althing_controllers_stuck", "Features whose controllers hang at this member.")
