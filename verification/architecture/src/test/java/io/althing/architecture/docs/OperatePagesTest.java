@@ -122,7 +122,7 @@ class OperatePagesTest {
                         command.use() != Use.MENTIONED && command.exemption().isEmpty())
                 .filter(command -> !command.text().isBlank() && !command.text().startsWith("#"))
                 .map(command -> command.text().matches("\\S*althing ctl doctor[^|]*")
-                                && command.output().isEmpty()
+                                && command.output().stream().allMatch(String::isBlank)
                         ? command.withText(command.text() + DOCTOR_CHECK, List.of())
                         : command)
                 .toList();
