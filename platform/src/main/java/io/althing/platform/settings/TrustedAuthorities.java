@@ -2,6 +2,8 @@ package io.althing.platform.settings;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
@@ -25,6 +27,16 @@ public final class TrustedAuthorities {
         var context = SSLContext.getInstance("TLS");
         context.init(null, new TrustManager[] {manager(authorities)}, null);
         return context;
+    }
+
+    /// Trusts all authorities in a PEM file. gRPC's own reader would keep only the last of several
+    /// authorities with the same name.
+    public static X509ExtendedTrustManager manager(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            return manager(read(in));
+        } catch (GeneralSecurityException e) {
+            throw new IOException(file + " has no valid certificates", e);
+        }
     }
 
     public static X509ExtendedTrustManager manager(Collection<? extends Certificate> authorities)

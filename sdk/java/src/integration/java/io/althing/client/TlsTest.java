@@ -8,6 +8,8 @@ import io.althing.server.tls.TestAuthority;
 import io.althing.server.tls.TestAuthority.Issued;
 import io.althing.server.tls.TestAuthority.Wanted;
 import io.althing.testkit.TestCluster;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
@@ -49,6 +51,19 @@ class TlsTest {
         }
         try (Althing named = cluster.connect(AlthingOptions.defaults().tls(tls.expectHostName("db.internal")))) {
             assertThat(named.kv().get("k").await()).isPresent();
+        }
+    }
+
+    @Test
+    void allAuthoritiesOfAFileAreTrustedEvenIfTheyHaveTheSameName() throws IOException {
+        TestAuthority namesake = TestAuthority.in(directory.resolve("namesake"), "ours");
+        Path both = Files.writeString(
+                directory.resolve("both.pem"),
+                Files.readString(authority.certificate()) + Files.readString(namesake.certificate()));
+        Issued me = authority.issue("me", Wanted.of("me"));
+        Tls tls = Tls.trusting(both).withCertificate(me.certificate(), me.key());
+        try (Althing althing = cluster.connect(AlthingOptions.defaults().tls(tls))) {
+            assertThat(althing.kv().get("k").await()).isEmpty();
         }
     }
 

@@ -3,11 +3,18 @@ package io.althing.client;
 import io.grpc.ChannelCredentials;
 import io.grpc.TlsChannelCredentials;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
 import java.util.List;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /// The TLS configuration of a client: the certificate authorities that it trusts, and optionally
@@ -78,7 +85,7 @@ public final class Tls {
         TlsChannelCredentials.Builder builder = TlsChannelCredentials.newBuilder();
         try {
             if (authority != null) {
-                builder.trustManager(authority.toFile());
+                builder.trustManager(trustManagersOf(authority));
             } else if (!trustManagers.isEmpty()) {
                 builder.trustManager(trustManagers.toArray(TrustManager[]::new));
             }
@@ -94,5 +101,22 @@ public final class Tls {
                     e);
         }
         return builder.build();
+    }
+
+    /// gRPC can read the file itself, but then keeps only the last of several authorities with the
+    /// same name. All authorities from `ctl init` have the same name.
+    private static TrustManager[] trustManagersOf(Path authorities) throws IOException {
+        try (InputStream in = Files.newInputStream(authorities)) {
+            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+            store.load(null, null);
+            for (Certificate each : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
+                store.setCertificateEntry("authority-" + store.size(), each);
+            }
+            TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            factory.init(store);
+            return factory.getTrustManagers();
+        } catch (GeneralSecurityException e) {
+            throw new IOException(authorities + " has no valid certificates", e);
+        }
     }
 }

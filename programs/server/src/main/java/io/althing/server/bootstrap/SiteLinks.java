@@ -15,6 +15,7 @@ import io.althing.node.encryption.FileCipher;
 import io.althing.node.runtime.RunningMember;
 import io.althing.node.standby.RemotePrimary;
 import io.althing.platform.concurrent.Background;
+import io.althing.platform.settings.TrustedAuthorities;
 import io.althing.server.config.ServerConfig;
 import io.althing.server.config.StandbyOptions;
 import io.althing.store.cluster.SiteState;
@@ -102,7 +103,7 @@ public final class SiteLinks implements AutoCloseable {
     private PrimarySource connect(StandbyOptions.OfCluster cluster) throws IOException {
         var tls = TlsChannelCredentials.newBuilder();
         if (cluster.authorities() instanceof Path authorities) {
-            tls.trustManager(authorities.toFile());
+            tls.trustManager(TrustedAuthorities.manager(authorities));
         }
         if (cluster.certificate() instanceof Path certificate && cluster.key() instanceof Path key) {
             tls.keyManager(certificate.toFile(), key.toFile());

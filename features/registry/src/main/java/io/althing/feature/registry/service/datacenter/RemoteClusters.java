@@ -11,6 +11,7 @@ import io.althing.platform.Datacenters;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.platform.settings.ProtocolSettings;
+import io.althing.platform.settings.TrustedAuthorities;
 import io.grpc.ChannelCredentials;
 import io.grpc.TlsChannelCredentials;
 import java.io.IOException;
@@ -91,7 +92,7 @@ public final class RemoteClusters implements RemoteRegistries, AutoCloseable {
         var tls = TlsChannelCredentials.newBuilder();
         var authorities = datacenter.authorities();
         if (authorities != null) {
-            tls.trustManager(authorities.toFile());
+            tls.trustManager(TrustedAuthorities.manager(authorities));
         }
         var certificate = datacenter.certificate();
         var key = datacenter.key();
