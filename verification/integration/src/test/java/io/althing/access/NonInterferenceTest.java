@@ -51,7 +51,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(1_800)
 class NonInterferenceTest {
     private static final Pattern ID_OF_SHOP = Pattern.compile("\\$shop_");
-    private static final Pattern ID_OF_VICTIM = Pattern.compile("\\$(?!shop_)[a-z0-9]+_");
+
+    /// The number of a scheduled message is not among these ids, because a team can guess it.
+    private static final Pattern ID_OF_VICTIM = Pattern.compile("\\$(?!shop_)[a-z0-9]+_(?!scheduled)");
 
     private final Set<String> faults = new LinkedHashSet<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();

@@ -102,6 +102,7 @@ public final class MessagingAccess implements AutoCloseable {
                     return request;
                 })
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(RequestErrors.of(failure)))
+                .thenCompose(_ -> ForeignMessages.check(state, caller, request))
                 .thenCompose(_ -> state.write(caller, request, MessagingResponse.class));
     }
 
