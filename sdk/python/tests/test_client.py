@@ -192,6 +192,31 @@ class BlockingTest(unittest.TestCase):
         barrier = althing.Barrier(lambda: sqlite3.connect(":memory:", isolation_level=None), "sqlite")
         self.assertRaisesRegex(ValueError, "autocommit", barrier.run, althing.Call("saga", "step"), print)
 
+    def test_a_handler_whose_body_would_not_run_is_rejected_at_the_start(self):
+        def generator(*_):
+            yield
+
+        async def async_generator(*_):
+            yield
+
+        async def coroutine(*_):
+            pass
+
+        class Generator:
+            def __call__(self, *_):
+                yield
+
+        generators = (generator, async_generator, Generator())
+        for client, handlers in ((self.client, (*generators, coroutine)), (self.client._client, generators)):
+            for handler in handlers:
+                self.assertRaises(TypeError, client.consume, "unused", "test", handler)
+                self.assertRaises(TypeError, client.process, "unused", "test", handler)
+                self.assertRaises(TypeError, client.participate, "unused", handler)
+        # A wrapper hides the kind of a function until it is called.
+        self.assertRaises(TypeError, self.client.transact, lambda _: generator())
+        self.assertRaises(TypeError, self.client.transact, lambda _: async_generator())
+        self.assertEqual(list(self.client.transact(lambda _: (each for each in "a"))), ["a"])
+
 
 class AsyncioTest(unittest.IsolatedAsyncioTestCase):
     async def asyncSetUp(self):

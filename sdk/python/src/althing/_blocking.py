@@ -8,9 +8,10 @@ from typing import Generic, Self, Unpack
 from google.protobuf.message import Message as Request
 
 from . import aio
-from ._bridge import Changes, blocking_result, run, start_worker
+from ._bridge import Changes, run, start_worker
 from ._config import ConfigOptions
 from ._handle import H, T
+from ._handlers import blocking_result, check_handler
 from ._keys import Attempt, Event, Held, Snapshot
 from ._messages import Consumer, ConsumerOptions, Message, MessageOptions
 from ._sagas import Call, Saga
@@ -188,6 +189,7 @@ class Client:
         self, topic: str, group: str, handler: Callable[[Message], object], **options: Unpack[ConsumerOptions]
     ) -> Worker:
         """Passes each message to the handler at least once. After an exception, the message is delivered again."""
+        check_handler(handler, is_blocking=True)
         start = partial(self._client.consume, topic, group, **options)
         return Worker(run(start_worker(start, handler)))
 
@@ -202,6 +204,7 @@ class Client:
 
         The handler itself can run several times for a message, so it should have no other effects.
         """
+        check_handler(handler, is_blocking=True)
         hot = HotKeys(options.get("processing_time"))
 
         def step(message: Message) -> None:
@@ -224,6 +227,7 @@ class Client:
 
         The handler returns a result for later steps, or raises Refusal. After another exception, the call is repeated.
         """
+        check_handler(handler, is_blocking=True)
         start = partial(self._client.participate, name, concurrency=concurrency)
         return Worker(run(start_worker(start, handler)))
 

@@ -11,6 +11,7 @@ from typing import Self, TypeVar
 
 from ._callbacks import Threads
 from ._handle import T
+from ._handlers import blocking_result
 from ._runtime import claim_process, require_same_process
 from ._worker import Worker
 
@@ -57,14 +58,6 @@ def run(work: Awaitable[T]) -> T:
         return future.result()
     finally:
         future.cancel()
-
-
-def blocking_result(result: T) -> T:
-    """Rejects the result of an `async def` function, whose work would count as done without having run."""
-    if inspect.iscoroutine(result):
-        result.close()
-        raise TypeError("the blocking client cannot run an async function: use althing.aio.Client")
-    return result
 
 
 async def start_worker(start: Callable[[Callable[[A], Awaitable[T]]], Worker], handler: Callable[[A], T]) -> Worker:

@@ -10,6 +10,7 @@ from google.protobuf.message import Message as Request
 from . import _keys, _locks, _sagas, _services
 from ._config import Config, ConfigOptions
 from ._handle import Opening, T, View
+from ._handlers import check_handler
 from ._keys import Attempt, Event, Held, Snapshot
 from ._locks import Lock
 from ._messages import Consumer, ConsumerOptions, Message, MessageOptions, Producers, publish_request, to_bytes
@@ -121,6 +122,7 @@ class Client:
         **options: Unpack[ConsumerOptions],
     ) -> Worker:
         """Passes each message to the handler at least once. An exception rejects the message."""
+        check_handler(handler, is_blocking=False)
         return Consumer(self._transport, topic, group, handler, options, commits=False)
 
     def process(
@@ -131,6 +133,7 @@ class Client:
         **options: Unpack[ConsumerOptions],
     ) -> Worker:
         """Commits the handler's transaction with the acknowledgement, so that it takes effect exactly once."""
+        check_handler(handler, is_blocking=False)
         hot = HotKeys(options.get("processing_time"))
 
         async def step(message: Message) -> None:
@@ -153,6 +156,7 @@ class Client:
         self, name: str, handler: Callable[[Call], Awaitable[bytes | None]], *, concurrency: int = 16
     ) -> Worker:
         """Runs the steps with the target "worker:NAME". The handler returns a result, or raises Refusal."""
+        check_handler(handler, is_blocking=False)
         return Participant(self._transport, name, handler, concurrency)
 
     async def call(self, method: str, request: Request, response: type[R]) -> R:
