@@ -196,12 +196,16 @@ final class DeliveryWriter {
     }
 
     private void fail(Entry entry, FailureReport report, long dueMillis) {
-        if (entry.attempt() >= dispatcher.group.maxAttempts()) {
+        if (isLastAttempt(entry)) {
             giveUp(entry, report);
         } else {
             rejected(entry, report);
             dispatcher.retry(entry, dueMillis);
         }
+    }
+
+    private boolean isLastAttempt(Entry entry) {
+        return entry.attempt() >= dispatcher.group.maxAttempts();
     }
 
     private void rejected(Entry entry, @Nullable FailureReport report) {
@@ -259,7 +263,7 @@ final class DeliveryWriter {
         delete(key, delivery);
         endRequestOf(key);
         for (Entry entry : delivery.entries()) {
-            boolean isLast = entry.attempt() >= dispatcher.group.maxAttempts();
+            boolean isLast = isLastAttempt(entry);
             boolean isFree = !delivery.costsAttempt() || isLast && keys.isAccountOverdrawn(account);
             keys.runOnAccount(account, () -> {
                 if (isFree) {
