@@ -3,7 +3,6 @@ package io.althing.protocol.consul.registry;
 import io.althing.feature.registry.state.InstanceChange;
 import io.althing.feature.registry.state.RegistryView;
 import io.althing.protocol.consul.http.ApiCall;
-import io.althing.protocol.consul.http.BlockingQuery;
 import io.althing.protocol.consul.http.ReadPermissions;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.AsciiCase;
@@ -16,7 +15,7 @@ import java.util.function.ToLongFunction;
 ///
 /// @param range returns the keys to watch. One of them changes whenever that part changes
 /// @param revision returns the revision at which that part last changed
-/// @param showsRevision see [BlockingQuery#showsRevision()]
+/// @param showsRevision see [io.althing.protocol.consul.http.BlockingQuery#showsRevision()]
 public record Scope(
         Function<RegistryView, KeyRange> range,
         ToLongFunction<RegistryView> revision,

@@ -60,7 +60,7 @@ public final class Statuses {
     private static Code code(MessagingRefusal reason) {
         return switch (reason) {
             case NO_SUCH_TOPIC, BEING_DELETED -> Code.TOPIC_NOT_FOUND;
-            case NO_SUCH_GROUP -> Code.CONSUMER_GROUP_NOT_FOUND;
+            case NO_SUCH_GROUP, GROUP_DELETED -> Code.CONSUMER_GROUP_NOT_FOUND;
             case WRONG_TYPE -> Code.MESSAGE_PROPERTY_CONFLICT_WITH_TYPE;
             case NO_SUCH_TRANSACTION, DECIDED -> Code.INVALID_TRANSACTION_ID;
             case NOT_SCHEDULED -> Code.MESSAGE_NOT_FOUND;
