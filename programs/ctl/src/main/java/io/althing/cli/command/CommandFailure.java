@@ -70,8 +70,9 @@ public final class CommandFailure extends RuntimeException {
     public static String explain(AlthingException failure) {
         String what = String.valueOf(failure.getMessage());
         String next = switch (failure) {
+            // The second text appears if a trusted authority has the same name as that of the members.
             case UnavailableException _
-            when what.contains("certification path") ->
+            when what.contains("certification path") || what.contains("trust anchors") ->
                 "name the authority of the members' certificates with --cacert, or with a --context that has it";
             // The ID of a new member is a hash of its URLs and the current second.
             case RefusedException _

@@ -34,7 +34,9 @@ public final class ComparisonOptions extends ArgumentGroup {
                     .orElseThrow(() -> new IOException("this program has only the client's libraries"));
             commonOptions.terminal().err().println(comparer.compare(commonOptions, first, second, flags));
         } catch (IOException | CommandFailure e) {
-            commonOptions.printNote("warning: the two sides could not be compared (see `ctl history compare --help`): "
+            commonOptions.printNote("warning: the two sides could not be compared. That needs"
+                    + " the authorities of both sides"
+                    + " in the file of --cacert, and the master key (see `ctl history compare --help`): "
                     + EscapedText.line(String.valueOf(e.getMessage())));
         }
     }
