@@ -91,7 +91,7 @@ class PreconditionsTest {
                     "the leader has noticed the stop",
                     () -> cluster.metrics(leader).lines().anyMatch(line -> line.matches("althing_peer_connected.* 0")));
 
-            assertThat(ctl.run("member", "replace", "m" + needed).code()).isOne();
+            assertThat(ctl.run("member", "replace", "m" + needed).err()).contains("start the voters that are down");
             assertThat(cluster.member(leader).members()).hasSize(3);
 
             assertThat(ctl.run("member", "replace", "m" + down).out()).contains("takes the place of");

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -117,6 +118,28 @@ class RollingRestartCommandTest {
             assertThat(supervise("rolling-restart", touch(), "--wait", "1").err())
                     .contains("waiting up to 1 s", "nothing was restarted: another rolling restart holds the lock");
         }
+    }
+
+    @Test
+    @Tag("thorough")
+    void aRunThatHasWaitedAlsoRestartsTheMembersOfTheRunBeforeIt() {
+        CliRunner ctl = CliRunner.of(cluster);
+        CompletableFuture<Ran> second;
+        try (Althing althing = cluster.connect();
+                Grant _ = althing.locks()
+                        .lock("althing/rolling-restart")
+                        .acquire()
+                        .await()) {
+            second = CompletableFuture.supplyAsync(
+                    () -> ctl.run("rolling-restart", "false {name}"),
+                    task -> Thread.ofPlatform().start(task));
+            Waiting.until(() -> ctl.err().contains("waiting up to"));
+            int follower = (cluster.leader() + 1) % 3;
+            cluster.stop(follower);
+            cluster.startAll();
+        }
+
+        assertThat(second.join().out()).containsPattern("in this order: m\\d, m\\d, m\\d;");
     }
 
     @Test

@@ -26,6 +26,8 @@ class StandbyCommandsTest {
                     () -> CliRunner.of(standby).run("standby", "status").out().contains("has no backup"));
             assertThat(CliRunner.of(standby).run("standby", "promote", "--yes").err())
                     .contains("has no data yet");
+            assertThat(CliRunner.of(standby).run("doctor", "--timeout=2").err())
+                    .contains("has no data yet", "has no backup");
         }
     }
 }

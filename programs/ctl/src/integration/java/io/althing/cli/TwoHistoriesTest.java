@@ -184,7 +184,15 @@ class TwoHistoriesTest {
             assertThat(cluster.directory(0).resolve("quarantine-1")).doesNotExist();
 
             cluster.stop(1);
+            Polling.await(
+                    "the last member has no leader",
+                    () -> cluster.member(2).status().leaderId() == 0);
+            assertThatThrownBy(() -> ForcedNewCluster.create(chosen)).hasMessageContaining("its log is NEWER");
+            String own = cluster.directory(0).toString();
+            assertThat(ctl.run("history", "compare", own, cluster.url(2)).err()).contains("has no leader", "stop it");
             cluster.stop(2);
+            assertThat(ok(ctl, "history", "compare", own, cluster.directory(2)).out())
+                    .contains("key newer: written");
             ForcedNewCluster.create(chosen);
             cluster.restart(0);
             cluster.awaitServing(0);

@@ -68,7 +68,7 @@ final class RollingRestartCommand extends CtlCommand {
             if (isDryRun.get()) {
                 commands.forEach(each -> commonOptions.print(each, "command", each));
             } else {
-                run(restart, began);
+                run(restart);
             }
             return 0;
         } catch (RestartFailedException e) {
@@ -87,13 +87,14 @@ final class RollingRestartCommand extends CtlCommand {
         }
     }
 
-    private void run(RollingRestart restart, Instant began) throws RestartFailedException, InterruptedException {
-        String again = "run the same command with --started-before " + began;
+    private void run(RollingRestart restart) throws RestartFailedException, InterruptedException {
         try (Althing althing = commonOptions.connect(restart.endpoints(), options -> options)) {
             // Only root may move the leadership. This request fails for other users before anything is restarted.
             althing.maintenance().activity().await();
             Grant lock = lock(althing);
-            // Another run may have restarted members while this one has waited for the lock.
+            // The run begins only now. Members that another run has restarted meanwhile have not had this command.
+            Instant began = began();
+            String again = "run the same command with --started-before " + began;
             List<String> names =
                     restart.plan(began).stream().map(ObservedMember::name).toList();
             say(

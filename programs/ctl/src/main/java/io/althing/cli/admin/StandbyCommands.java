@@ -117,7 +117,10 @@ public final class StandbyCommands {
                         + ByteSize.of(progress.copyBytes()));
             }
             if (!progress.problem().isEmpty()) {
-                lines.add("problem: " + progress.problem());
+                // Members of all versions must store the same text for an unusable copy, so it cannot name the flag.
+                boolean lacksLevel = progress.problem().contains("it needs feature level");
+                lines.add("problem: " + progress.problem()
+                        + (lacksLevel ? ", and raise or remove their --feature-level-max" : ""));
             }
         }
     }

@@ -1,6 +1,7 @@
 package io.althing.cli.diagnostics;
 
 import io.althing.cli.command.Argument;
+import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CtlCommand;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
@@ -9,6 +10,9 @@ import io.althing.client.Althing;
 import io.althing.client.AlthingOptions;
 import io.althing.client.admin.ClusterMember;
 import io.althing.client.error.AlthingException;
+import io.althing.client.error.UnavailableException;
+import io.althing.client.standby.Standbys;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +22,7 @@ import java.util.Optional;
 /// The command `doctor`. It checks every member, and shows the problems and what to do about them.
 public final class DoctorCommand extends CtlCommand {
     private static final int WARNINGS = 3;
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
 
     private final Argument<Boolean> isAll = flag("-a,--all", "also show checks without problems");
 
@@ -51,7 +56,7 @@ public final class DoctorCommand extends CtlCommand {
     }
 
     private ClusterDiagnosis diagnose() {
-        List<ClusterMember> members = MemberReport.members(commonOptions);
+        List<ClusterMember> members = members();
         int voters = (int) members.stream().filter(each -> !each.isLearner()).count();
         try (MemberHttpClient memberHttpClient = new MemberHttpClient(commonOptions)) {
             List<MemberReport> memberReports = members.stream()
@@ -61,6 +66,30 @@ public final class DoctorCommand extends CtlCommand {
             boolean hasLeader = memberReports.stream().anyMatch(MemberReport::knowsLeader);
             return new ClusterDiagnosis(
                     memberReports, hasLeader ? isAuthOn() : Optional.empty(), voters, Instant.now());
+        }
+    }
+
+    private List<ClusterMember> members() {
+        try {
+            return MemberReport.members(commonOptions);
+        } catch (UnavailableException e) {
+            // A standby without its first copy answers nothing but its status.
+            if (standbyProgress().filter(each -> !each.hasData()).orElse(null) instanceof Standbys.Progress progress) {
+                throw CommandFailure.failed("this standby has no data yet, so it cannot be checked: "
+                        + (progress.problem().isEmpty()
+                                ? "its first copy is on the way"
+                                : EscapedText.line(progress.problem()))
+                        + "; see `ctl standby status`");
+            }
+            throw e;
+        }
+    }
+
+    private Optional<Standbys.Progress> standbyProgress() {
+        try (Althing althing = commonOptions.connect(options -> options.lazily().timeout(STATUS_TIMEOUT))) {
+            return althing.standbys().status().await().progress();
+        } catch (AlthingException _) {
+            return Optional.empty();
         }
     }
 

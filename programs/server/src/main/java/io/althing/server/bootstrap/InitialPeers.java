@@ -2,6 +2,7 @@ package io.althing.server.bootstrap;
 
 import io.althing.node.environment.Peer;
 import io.althing.node.transport.ClusterInfo;
+import io.althing.node.transport.MemberInfoRequest;
 import io.althing.node.transport.PeerQueryClient;
 import io.althing.node.transport.ReplacementRequest;
 import io.althing.server.config.ServerConfig;
@@ -135,6 +136,20 @@ final class InitialPeers implements AutoCloseable {
             }
         }
         return null;
+    }
+
+    /// Returns the metrics page of the member with these peer URLs, or an empty string if it does
+    /// not respond.
+    String metrics(List<String> urls, long clusterId, Duration timeout) {
+        var request = new MemberInfoRequest(clusterId, MemberInfoRequest.Topic.METRICS);
+        for (String url : urls) {
+            try {
+                return call.ask(Peer.Endpoint.of(url), request, timeout);
+            } catch (IOException _) {
+                // Try the next URL.
+            }
+        }
+        return "";
     }
 
     private ClusterInfo firstResponse(PeerRequest peerRequest) throws IOException {

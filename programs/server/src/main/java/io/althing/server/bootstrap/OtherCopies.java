@@ -2,11 +2,13 @@ package io.althing.server.bootstrap;
 
 import io.althing.backup.Backup;
 import io.althing.backup.storage.BackupStorage;
+import io.althing.cli.diagnostics.MetricsSample;
 import io.althing.node.encryption.FileCipher;
 import io.althing.node.transport.ClusterInfo;
 import io.althing.server.config.BackupOptions;
 import io.althing.server.config.ServerConfig;
 import io.althing.store.StoreView;
+import io.althing.store.cluster.AppliedPosition;
 import io.althing.store.cluster.MemberRecord;
 import io.althing.store.engine.FileErrors;
 import java.io.IOException;
@@ -36,17 +38,36 @@ record OtherCopies(ServerConfig config, ClusterBootstrap old) {
                         && peers.ask(member.peerUrls(), TIMEOUT) instanceof ClusterInfo info
                         && !info.isApplicant()) {
                     running.add(member.name() + " at " + String.join(",", member.peerUrls())
-                            + (info.clusterId() == old.clusterId() ? "" : " (in another cluster by now)"));
+                            + (info.clusterId() == old.clusterId()
+                                    ? compareLogs(
+                                            peers.metrics(member.peerUrls(), old.clusterId(), TIMEOUT), store.applied())
+                                    : " (in another cluster by now)"));
                 }
             }
         }
         if (!running.isEmpty()) {
             throw new IOException("these members are running: " + String.join(", ", running)
-                    + ". Nothing was changed. `althing ctl history compare "
+                    + ". Nothing was changed. Force the cluster at the member with the newest log, or you lose writes."
+                    + " To see the writes, run `althing ctl history compare "
                     + config.storage().directory()
-                    + "` shows what they have that this member lacks. To continue with this member's data, stop them,"
-                    + " and try again");
+                    + "`; if the others have no leader, stop one, copy its data directory here, and add the path of"
+                    + " that copy. To continue with this member's data, stop the others, and try again");
         }
+    }
+
+    /// Compares the ends of two logs by Raft's rule for elections.
+    ///
+    /// @param page the other member's metrics; empty if it has not sent them
+    private static String compareLogs(String page, AppliedPosition own) {
+        MetricsSample metrics = MetricsSample.read(page);
+        long term = (long) metrics.sum("althing_raft_last_term");
+        long index = (long) metrics.sum("althing_raft_last_index");
+        if (index == 0) {
+            return "";
+        }
+        boolean isNewer = term == own.term() ? index > own.index() : term > own.term();
+        return " (its log is " + (isNewer ? "NEWER than" : "not newer than") + " this member's: term " + term
+                + " and index " + index + ", against term " + own.term() + " and index " + own.index() + ")";
     }
 
     /// Warns if the backup has entries that the member lacks. The new cluster writes into another

@@ -136,7 +136,11 @@ public final class HistorySides {
                     OutputStream out = Files.newOutputStream(file);
                     ProgressLine progressLine = new ProgressLine(commonOptions.terminal(), "downloading")) {
                 // Unlike the snapshot, this request has a timeout.
-                althing.maintenance().status().await();
+                if (althing.maintenance().status().await().leader() == 0) {
+                    throw new IOException("the member at " + String.join(",", addresses()) + " has no leader, so its"
+                            + " data may lack the end of its log: stop it, and give its data directory, or a copy of"
+                            + " that directory, as the other side");
+                }
                 try (Snapshot snapshot = althing.maintenance().snapshot()) {
                     snapshot.writeTo(out, remaining -> {
                         long done = file.toFile().length();
