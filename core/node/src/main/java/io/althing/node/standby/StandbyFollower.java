@@ -201,9 +201,9 @@ final class StandbyFollower {
     }
 
     private static StandbyControl.Refused unsupported(String what) {
-        return new StandbyControl.Refused(
-                "the primary uses " + what
-                        + ": run the primary's version and plug-ins on all members of the standby, and raise or remove their --feature-level-max");
+        return new StandbyControl.Refused("the primary uses " + what
+                + ": run the primary's version and plug-ins on all members of the standby,"
+                + " and raise or remove their --feature-level-max");
     }
 
     private CompletableFuture<Duration> beginCopy(StandbyState standby) {
