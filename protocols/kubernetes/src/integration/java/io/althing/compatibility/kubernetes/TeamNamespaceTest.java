@@ -35,6 +35,20 @@ class TeamNamespaceTest {
         return send(user, "PATCH", SHOP + subresource, MERGE, "{'metadata':{'labels':{" + labels + "}}}");
     }
 
+    private String review(String sender, String user) {
+        String spec = "{'spec':{'user':'" + user
+                + "','resourceAttributes':{'namespace':'shop','verb':'get','resource':'pods'}}}";
+        return send(
+                sender, "POST", "/apis/authorization.k8s.io/v1/namespaces/shop/localsubjectaccessreviews", JSON, spec);
+    }
+
+    private void checkThatAReviewConfirmsNoUserOutsideTheTeam() {
+        assertThat(List.of(review("sam", "sam"), review("root", "root"), review("root", "sam")))
+                .allMatch(each -> each.contains("\"allowed\":true"));
+        assertThat(List.of(review("sam", "root"), review("sam", "absent")))
+                .allMatch(each -> each.contains("\"allowed\":false"));
+    }
+
     @Test
     void onlyAUserWithClusterWideRightsWeakensTheLabels() {
         List.of(
@@ -45,6 +59,7 @@ class TeamNamespaceTest {
                         "user grant-role root root",
                         "auth enable")
                 .forEach(each -> cluster.ctl(each).ok());
+        checkThatAReviewConfirmsNoUserOutsideTheTeam();
         assertThat(label("root", "", "'~enforce':'baseline','~enforce-version':'v1.30','~audit':'restricted'"))
                 .startsWith("200");
 
@@ -66,7 +81,11 @@ class TeamNamespaceTest {
 
         assertThat(label("sam", "", "'~enforce':'restricted','~enforce-version':null,'colour':'red'"))
                 .startsWith("200");
-        assertThat(label("root", "", "'~enforce':null")).startsWith("200");
+        // `ctl team update` would create the namespace again without its labels.
+        assertThat(send("sam", "DELETE", SHOP, JSON, "")).startsWith("403").contains("all namespaces");
+        String orphan = "{'metadata':{'ownerReferences':[{'apiVersion':'v1','kind':'Node','name':'a','uid':'a'}]}}";
+        assertThat(send("sam", "PATCH", SHOP, MERGE, orphan)).startsWith("403");
+        assertThat(label("root", "", "'~enforce':null,'~audit':null")).startsWith("200");
 
         // A namespace that was created again would have no labels.
         send("sam", "PUT", SHOP + "/finalize", JSON, bare);

@@ -16,15 +16,22 @@ import java.util.stream.Stream;
 /// covers its Namespace object, so the users whom the labels restrict could otherwise remove them.
 /// Such users may make the labels stricter. To weaken them, a user needs a cluster-wide permission.
 ///
-/// Deleting the namespace needs no check, because creating it again needs a cluster-wide permission.
+/// The same holds for deleting such a namespace, also through an owner that does not exist, because
+/// `ctl team update` would create it again without its labels.
 public record NamespaceRestrictions(Authorization authorization) implements Admission {
     @Override
     public CompletionStage<?> validate(ObjectWrite write, ObjectNode object) {
         if (write.type().equals(ApiResource.NAMESPACES) && write.old() instanceof ObjectNode old) {
             Map<String, String> before = Metadata.labels(old);
             Map<String, String> after = Metadata.labels(object);
+            boolean mayDelete = write.operation() == ObjectWrite.Operation.DELETE
+                    || !Metadata.ownerReferences(old).equals(Metadata.ownerReferences(object));
             for (String mode : SecurityLevel.MODES) {
                 SecurityLevel level = SecurityLevel.of(before, mode);
+                if (mayDelete && !level.isPrivileged()) {
+                    requireClusterWideRight(
+                            write, "delete a namespace with a Pod Security label, or change its owners");
+                }
                 if (SecurityLevel.of(after, mode).isWeakerThan(level)) {
                     requireClusterWideRight(
                             write, "weaken the Pod Security level \"" + level + "\" of the mode " + mode);
@@ -44,7 +51,7 @@ public record NamespaceRestrictions(Authorization authorization) implements Admi
                         verb, ApiResource.NAMESPACES, "", write.key().name()))
                 .noneMatch(request -> authorization.allows(write.user(), request))) {
             throw write.forbidden("User \"" + write.user().name() + "\" cannot " + change
-                    + ". Keep the label as it is, or ask a user who may update all namespaces");
+                    + ". Leave it as it is, or ask a user who may update all namespaces");
         }
     }
 }

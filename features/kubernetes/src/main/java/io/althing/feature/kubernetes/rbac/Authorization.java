@@ -13,13 +13,16 @@ import io.althing.feature.kubernetes.resource.Resource;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.DeletedNames;
+import io.althing.store.auth.TeamRules;
 import io.althing.store.auth.User;
 import io.althing.store.auth.UserRole;
 import io.althing.store.command.Authorizer;
 import io.althing.store.data.Bytes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -101,6 +104,18 @@ public final class Authorization {
 
     public boolean allows(UserInfo user, AccessRequest request) {
         return allowsByRoles(user, request) || (nodeOf(user) instanceof String node && nodes.allows(node, request));
+    }
+
+    /// Answers a review of a user's access. For a caller in a team, the cluster's roles of users
+    /// outside its teams do not count, because the answer would confirm that such a user exists.
+    public boolean allowsInReview(UserInfo user, AccessRequest request) {
+        Caller caller = user.caller();
+        TeamRules teams = auth.get().teams();
+        boolean isHidden = teams.ofCaller(caller) != null
+                && Collections.disjoint(teams.ofUser(user.name()), teams.ofUser(Objects.requireNonNull(caller.user())));
+        return isHidden
+                ? allowsEverything(user) || new PolicyRules(boundRules(user, request.namespace())).allows(request)
+                : allows(user, request);
     }
 
     /// Returns the node whose agent a user is, or null if the user is no agent.

@@ -132,7 +132,7 @@ public record Reviews(
         ObjectNode status = ObjectJson.object()
                 .put(
                         "allowed",
-                        authorization.allows(
+                        authorization.allowsInReview(
                                 user,
                                 new AccessRequest(
                                         part.apply("verb"),
