@@ -7,17 +7,21 @@ import io.althing.store.auth.Caller;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.Team;
 import io.althing.store.auth.TeamChanges;
+import io.althing.store.auth.UserRole;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.cluster.RequestOrigin;
 import io.althing.store.command.AuthChange;
+import io.althing.store.data.KeyRange;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Lets the leader restrict the generated permissions of older teams to their features, as soon as
-/// the cluster has feature level 3. Call [#run] every second, from one thread.
+/// Lets the leader restrict the generated permissions of older teams to their features, and
+/// revoke the withdrawn ones, as soon as the cluster has feature level 3.
+/// Call [#run] every second, from one thread.
 final class TeamNarrowing implements Runnable {
     /// Each change copies all roles, so the teams of a large cluster are spread over several runs.
-    private static final int TEAMS_PER_RUN = 20;
+    private static final int CHANGES_PER_RUN = 50;
 
     private final Member member;
     private final TeamDeclarations declarations = TeamDeclarations.installed();
@@ -42,14 +46,12 @@ final class TeamNarrowing implements Runnable {
         if (auth.roles().equals(checked.roles())) {
             return;
         }
-        List<AuthChange.NarrowTeam> changes = auth.teams().all().stream()
+        List<AuthChange> changes = auth.teams().all().stream()
                 .filter(team -> auth.teams().grantedTo(team).stream()
                         .map(RangePermission::features)
                         .anyMatch(List::isEmpty))
-                .map(team -> new AuthChange.NarrowTeam(team.name(), declarations.permissions(team, Team.Rank.ADMIN)))
-                .filter(change -> !TeamChanges.narrow(auth, new Team(change.name()), change.generated())
-                        .equals(auth))
-                .limit(TEAMS_PER_RUN)
+                .flatMap(team -> changesOf(auth, team).stream())
+                .limit(CHANGES_PER_RUN)
                 .toList();
         if (changes.isEmpty()) {
             checked = auth;
@@ -60,5 +62,24 @@ final class TeamNarrowing implements Runnable {
         // After a failure the permissions are unchanged, so the next run tries again.
         writing.addAndGet(changes.size());
         changes.forEach(change -> member.write(change.onBehalfOf(caller), _ -> writing.decrementAndGet()));
+    }
+
+    private List<AuthChange> changesOf(AuthState auth, Team team) {
+        List<AuthChange> changes = new ArrayList<>();
+        List<RangePermission> generated = declarations.permissions(team, Team.Rank.ADMIN);
+        if (!TeamChanges.narrow(auth, team, generated).equals(auth)) {
+            changes.add(new AuthChange.NarrowTeam(team.name(), generated));
+        }
+        List<KeyRange> withdrawn = declarations.areas().stream()
+                .flatMap(area -> area.names().withdrawnRanges(team).stream())
+                .toList();
+        for (Team.Rank rank : Team.Rank.values()) {
+            if (auth.role(team.role(rank)) instanceof UserRole role) {
+                role.rangePermissions().stream()
+                        .filter(each -> each.features().isEmpty() && withdrawn.contains(each.range()))
+                        .forEach(each -> changes.add(new AuthChange.RevokePermission(role.name(), each.range())));
+            }
+        }
+        return changes;
     }
 }

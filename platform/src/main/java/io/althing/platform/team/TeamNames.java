@@ -32,7 +32,8 @@ public final class TeamNames {
         OWN,
         ADMINISTERED,
         READ_BY_ALL,
-        WRITTEN_BY_ALL
+        WRITTEN_BY_ALL,
+        WITHDRAWN
     }
 
     private record Grant(String pattern, Use use) {
@@ -50,6 +51,7 @@ public final class TeamNames {
                 case OWN -> rank == Team.Rank.READER ? Access.READ : Access.READ_WRITE;
                 case ADMINISTERED -> rank == Team.Rank.ADMIN ? Access.READ_WRITE : Access.READ;
                 case READ_BY_ALL -> Access.READ;
+                case WITHDRAWN -> null;
                 case WRITTEN_BY_ALL -> rank == Team.Rank.READER ? null : Access.WRITE;
             };
         }
@@ -97,6 +99,19 @@ public final class TeamNames {
         return with(Use.WRITTEN_BY_ALL, patterns);
     }
 
+    /// Names the keys that an earlier version has granted to all teams. From feature level 3 on, the
+    /// teams' roles lose a permission for exactly such a key, unless that permission names a feature.
+    public TeamNames withdrawn(String... patterns) {
+        return with(Use.WITHDRAWN, patterns);
+    }
+
+    public List<KeyRange> withdrawnRanges(Team team) {
+        return grants.stream()
+                .filter(each -> each.use == Use.WITHDRAWN)
+                .map(each -> each.range(team))
+                .toList();
+    }
+
     /// Forbids these names for teams, because such a team would get names that all clients use.
     public TeamNames reserve(String... names) {
         return new TeamNames(
@@ -129,6 +144,7 @@ public final class TeamNames {
     /// Returns the patterns with the name of a team in them.
     public List<String> keys(Team team) {
         return grants.stream()
+                .filter(each -> each.use != Use.WITHDRAWN)
                 .map(each -> each.pattern.replace(TEAM, team.name()))
                 .toList();
     }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.althing.cli.CliRunner;
 import io.althing.feature.redis.state.data.RedisKey;
 import io.althing.store.data.Bytes;
+import io.althing.store.data.KeyRange;
+import io.althing.testkit.process.Polling;
 import io.althing.testkit.redis.RespClient;
 import java.io.IOException;
 import java.util.List;
@@ -117,6 +119,21 @@ class RedisTeamsTest {
                     .as(command)
                     .isTrue();
         }
+    }
+
+    @Test
+    void aTeamLosesTheKeysThatVersion11LetAllTeamsRead() throws IOException {
+        send(Client.VICTIM, "MSET test1 secret test2 secret");
+        assertThat(send(Client.BANK, "GET test1")).startsWith("-NOPERM");
+
+        ok("role grant-permission bank:admin read redis/keys/test1");
+        ok("role grant-permission bank:admin read redis/keys/test2 --feature redis");
+
+        Polling.await(
+                "the revocation",
+                () -> !cluster.store().auth().role("bank:admin").has(KeyRange.single(Bytes.utf8("redis/keys/test1"))));
+        assertThat(send(Client.BANK, "GET test1")).startsWith("-NOPERM");
+        assertThat(send(Client.BANK, "GET test2")).contains("secret");
     }
 
     @Test

@@ -51,7 +51,7 @@ public final class RedisProtocolModule implements ProtocolModule {
     public TeamNames teamNames() {
         return TeamNames.of("Log in as a user of the team, and begin the names of keys, locks and channels with "
                         + "{team}:.")
-                // Redisson derives these names from the name of a lock, and reads test1 and test2 when it connects.
+                // Redisson derives these names from the name of a lock.
                 .own(
                         "redis/keys/redisson_unlock_latch:{{team}:*",
                         "redis/keys/redisson_lock_queue:{{team}:*",
@@ -66,7 +66,8 @@ public final class RedisProtocolModule implements ProtocolModule {
                         "redis/channels/redisson_rwlock:{{team}:*",
                         "redis/channels/redisson_sc:{{team}:*",
                         "redis/channels/redisson_countdownlatch__channel__{{team}:*")
-                .readByAll("redis/keys/test1", "redis/keys/test2");
+                // Redisson reads these keys when it connects, but ignores a refusal.
+                .withdrawn("redis/keys/test1", "redis/keys/test2");
     }
 
     @Override

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.althing.platform.feature.Features;
 import io.althing.platform.state.Refusal;
 import io.althing.store.Store;
-import io.althing.store.auth.RangePermission;
+import io.althing.store.auth.PermissionSpace;
 import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
@@ -212,7 +212,7 @@ class ForceReleaseTest {
         var command = CoordinationModule.MACHINE.command(ask);
         assertThat(CoordinationModule.MACHINE.permissions(
                         command, coordinationFixture.store.keys(CoordinationModule.NUMBER)))
-                .isEqualTo(RangePermission.writing(List.of(Bytes.utf8("orders"))));
+                .isEqualTo(PermissionSpace.COORDINATION.writing(List.of(Bytes.utf8("orders"))));
         assertThat(command.takesSpace()).isFalse();
     }
 }
