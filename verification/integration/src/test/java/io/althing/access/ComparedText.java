@@ -63,7 +63,7 @@ final class ComparedText {
                     "(),\"(ageMillis\":\"\\d+|(\\d+[ms])+)\"",
                     "(\"tokens\"|\"expired\"):\\[[^\\]]*",
                     "(with token|current release|at revision) \\d+",
-                    "(cancelled: |\\+application\":|\"label\":\"default\",\"version\":\")\\d+",
+                    "(cancelled: |/releases/|\\+application\":|\"label\":\"default\",\"version\":\")\\d+",
                     "(\"version\":\")\\p{XDigit}+-",
                     "(?i)()(?=[\"=:])(?<=revision|rev|snapshot|index|millis|seconds|ttl|zxid|token|release|draft"
                             + "|resourceVersion|\\bid|\\bjob|ltime|notificationId|lastContact|scheduled"
@@ -82,6 +82,10 @@ final class ComparedText {
 
         if (TOTALS.matcher(request).matches()) {
             return reply.isOk() + " " + namesIn(text);
+        }
+        if (sent.client() == Client.WITHOUT_TEAM) {
+            // As in Consul, a user without a team is told that a list has further items.
+            text = text.replace("X-Consul-Results-Filtered-By-ACLs=[true], ", "");
         }
         if (request.startsWith("Audit/") && reply.isOk()) {
             return AUDITED_TEAM
