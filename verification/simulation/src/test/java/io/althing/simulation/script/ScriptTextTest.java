@@ -54,8 +54,8 @@ class ScriptTextTest {
     @Test
     void aSeedHasSomeKindsOfFaultsAndNotOthers() {
         long[] acts = new long[SimFaultKind.values().length];
-        for (long seed = 1; seed <= 300; seed++) {
-            SimulationScript.draw(seed).scheduledFaults().stream()
+        for (long seed = 0; seed < 300; seed++) {
+            SimulationScript.draw(SimulationScript.FIRST_OLD_COPY_SEED + seed).scheduledFaults().stream()
                     .map(scheduledFault -> scheduledFault.simFaultKind().ordinal())
                     .distinct()
                     .forEach(act -> acts[act]++);
