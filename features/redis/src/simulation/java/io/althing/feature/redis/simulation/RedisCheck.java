@@ -95,6 +95,18 @@ final class RedisCheck {
                             .toString()
                             .split(" ", -1))
                     .forEach(announced -> replay(Integer.parseInt(announced[0]), announced[1].equals("1"), revision));
+            if (events.stream()
+                    .anyMatch(event -> RedisTables.CONVERSION.has(event.pair().key()))) {
+                // Converting an expiry of feature level 1 rewrites its key, which counts as a change like a renewal.
+                events.stream()
+                        .filter(event -> RedisTables.KEYS.has(event.pair().key()))
+                        .forEach(event -> changedRevisions.put(
+                                RedisTables.KEYS
+                                        .keyOf(event.pair().key())
+                                        .name()
+                                        .toString(),
+                                revision));
+            }
             for (String key : List.copyOf(entries.keySet())) {
                 if (!RedisTables.KEYS.contains(keys, RedisKey.of(0, Bytes.utf8(key)))) {
                     expire(key, revision);
