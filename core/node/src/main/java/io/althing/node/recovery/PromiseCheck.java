@@ -293,7 +293,8 @@ public final class PromiseCheck {
                         + forgotten.promise().term() + " forgotten_index="
                         + forgotten.promise().index()
                         + " note=\"this member runs on an old copy of its data directory. It does not vote until it has"
-                        + " caught up with a leader that the others elect without it. If they cannot, run `ctl doctor`\"");
+                        + " caught up with a leader that the others elect without it. If they cannot, run"
+                        + " `ctl doctor`\"");
         nextWarningNanos = environment.monotonicClock().nanoTime() + WARNING_NANOS;
         history = history.abstaining();
         saveAtOnce();

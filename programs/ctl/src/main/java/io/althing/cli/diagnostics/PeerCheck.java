@@ -124,7 +124,8 @@ record PeerCheck(List<MemberReport> members) {
                 voters - abstaining.size() > voters / 2
                         ? "start the voters that do not respond; if they are lost for good, see docs/operate/members.md"
                         : "too few voters have their latest data; start any that are down, run `ctl doctor` again, and"
-                                + " recover from a lost majority with the newest log, as docs/operate/members.md shows");
+                                + " recover from a lost majority with the newest log, as"
+                                + " docs/operate/members.md shows");
     }
 
     /// Returns the clause that names the best member for `--force-new-cluster`, by Raft's rule for
