@@ -1,6 +1,5 @@
 package io.althing.testkit;
 
-import io.althing.format.json.JsonTrees;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -152,7 +151,11 @@ final class ClusterLayout {
         }
         Path file = root.resolve("m" + member + ".yaml");
         try {
-            Files.writeString(file, JsonTrees.write(settings));
+            Files.write(
+                    file,
+                    settings.entrySet().stream()
+                            .map(each -> each.getKey() + ": '" + each.getValue().replace("'", "''") + "'")
+                            .toList());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
