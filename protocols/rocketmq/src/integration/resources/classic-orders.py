@@ -2,6 +2,7 @@
 import os
 import sys
 import threading
+import time
 
 import rocketmq_classic
 
@@ -16,14 +17,17 @@ producer.set_timeout(30000)
 producer.start()
 
 
-def send(message, attempts=3):
-    """On a busy machine, this client's first request for a route sometimes fails at once. It has sent nothing then."""
-    try:
-        producer.send_sync(message)
-    except ProducerSendSyncFailed as error:
-        if attempts == 1 or "No route info" not in str(error):
-            raise
-        send(message, attempts - 1)
+def send(message):
+    """On a busy machine, this client's first requests for a route sometimes fail at once. It has sent nothing then.
+    Immediate retries can all fail too, so this polls until the client has a route."""
+    deadline = time.monotonic() + 10
+    while True:
+        try:
+            return producer.send_sync(message)
+        except ProducerSendSyncFailed as error:
+            if time.monotonic() > deadline or "No route info" not in str(error):
+                raise
+            time.sleep(0.1)
 
 
 for number in range(8):
