@@ -193,7 +193,7 @@ class RepairTest {
     void aLeaderThatReturnsWithAnOldCopyOfItsDirectoryRejoinsByItself() throws Exception {
         write(10);
         int victim = cluster.leader();
-        Path copy = root.resolve("old-copy");
+        Path copy = Files.createDirectory(root.resolve("old-copy"));
         cluster.kill(victim);
         FileTrees.copy(cluster.directory(victim), copy);
         assertRejoins(victim);
