@@ -76,7 +76,7 @@ class AccessTest {
             assertThat(cliRunner
                             .run("user", "get", "ann", "--detail", "-o", "json")
                             .out())
-                    .contains("{\"may\":\"read\",\"key\":\"orders/\",\"rangeEnd\":\"orders0\"}");
+                    .contains("{\"may\":\"read\",\"key\":\"orders/\",\"rangeEnd\":\"orders0\",\"features\":[]}");
 
             assertThat(cliRunner.run("auth", "enable").out()).isEqualTo("Authentication Enabled\n");
             Ran anonymous = cliRunner.run("put", "b", "1");
