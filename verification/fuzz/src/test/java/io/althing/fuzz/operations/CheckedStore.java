@@ -9,6 +9,8 @@ import io.althing.store.command.CommandCodec;
 import io.althing.store.command.CommandResult;
 import io.althing.store.data.WorkBudget;
 import io.althing.store.engine.MemoryDirectory;
+import io.althing.store.module.ApplySupervisor;
+import io.althing.store.module.EntryTime;
 import io.althing.store.module.StateMachineModule;
 import io.althing.store.module.StateMachineModules;
 import java.lang.management.ManagementFactory;
@@ -73,9 +75,14 @@ final class CheckedStore {
         List<Command> entry = List.of(CommandCodec.decode(ByteBuffer.wrap(encoded)));
         AppliedPosition before = store.applied();
         long index = before.index() + 1;
+        // Once a store has a steady time, its timers become due only through entries that measure the time.
+        var time = store.time().isSteady()
+                ? new EntryTime(timeMillis, 0, 0, Math.max(0, timeMillis - before.timeMillis()))
+                : EntryTime.of(timeMillis);
         long nanos = -THREADS.getCurrentThreadCpuTime();
         long allocated = -THREADS.getCurrentThreadAllocatedBytes();
-        CommandResult result = store.apply(term(), index, timeMillis, entry).getFirst();
+        CommandResult result =
+                store.apply(term(), index, time, entry, ApplySupervisor.STRICT).getFirst();
         nanos += THREADS.getCurrentThreadCpuTime();
         allocated += THREADS.getCurrentThreadAllocatedBytes();
         store.publish();
@@ -89,12 +96,12 @@ final class CheckedStore {
                 "it takes memory that is not charged",
                 allocated);
         require(isAccepted(result) || store.revision() == before.revision(), "a refusal changes keys", index);
-        replicate(index, timeMillis, entry);
+        replicate(index, time, entry);
         return result;
     }
 
-    private void replicate(long index, long timeMillis, List<Command> entry) {
-        replica.apply(term(), index, timeMillis, entry);
+    private void replicate(long index, EntryTime time, List<Command> entry) {
+        replica.apply(term(), index, time, entry, ApplySupervisor.STRICT);
         require(replica.stateHash() == store.stateHash(), "another member reaches another state", index);
         if (index % REPLICA_PUBLISHES_AFTER == 0) {
             replica.publish();

@@ -14,6 +14,8 @@ import io.althing.store.Store;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
 import io.althing.store.engine.MemoryDirectory;
+import io.althing.store.module.ApplySupervisor;
+import io.althing.store.module.EntryTime;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,7 +36,17 @@ record GoldenLog(
         int featureLevel, List<Entry> entries, List<Example> examples, TreeMap<Integer, MemoryDirectory> states) {
     private static final String FILE = "integration/src/test/resources/golden/level-%d.golden";
 
-    record Entry(long term, long index, long timeMillis, List<Command> commands) {}
+    /// @param time includes the steady time. A replay without it can give other revisions, in which the
+    ///     handles and tokens of later examples are not valid
+    record Entry(long term, long index, EntryTime time, List<Command> commands) {
+        Entry(long term, long index, long timeMillis, List<Command> commands) {
+            this(term, index, EntryTime.of(timeMillis), commands);
+        }
+
+        long timeMillis() {
+            return time.millis();
+        }
+    }
 
     /// @param entry the place of its entry in [#entries]
     /// @param position of its command in that entry
@@ -60,11 +72,7 @@ record GoldenLog(
                 if (entry.kind() == EntryKind.COMMAND) {
                     var batch = CommandBatch.decode(entry.payload());
                     log.add(
-                            new Entry(
-                                    entry.term(),
-                                    entry.index(),
-                                    batch.timeMillis(),
-                                    LogEntryHandler.decodeCommands(batch)),
+                            new Entry(entry.term(), entry.index(), batch.time(), LogEntryHandler.decodeCommands(batch)),
                             targets);
                 }
             }
@@ -127,7 +135,7 @@ record GoldenLog(
             while (++index < entry.index()) {
                 store.apply(entry.term(), index, List.of());
             }
-            store.apply(entry.term(), index, entry.timeMillis(), entry.commands());
+            store.apply(entry.term(), index, entry.time(), entry.commands(), ApplySupervisor.STRICT);
         }
         store.publish();
     }
@@ -136,7 +144,7 @@ record GoldenLog(
     List<Entry> before(Example example) {
         var all = new ArrayList<>(entries.subList(0, example.entry));
         Entry own = entries.get(example.entry);
-        all.add(new Entry(own.term, own.index, own.timeMillis, own.commands.subList(0, example.position)));
+        all.add(new Entry(own.term, own.index, own.time, own.commands.subList(0, example.position)));
         return all;
     }
 }
