@@ -179,9 +179,10 @@ public final class OldCopyRun implements SimNetwork.Observer {
         keepers.forEach(this::takeAway);
         revert(victim, copy);
         Set<String> left = keysOfIntactMembers();
-        if (copyAgeNanos < SECOND && keepers.stream().anyMatch(keeper -> !keeper.isUp())) {
-            // A member saves within a second what its peers have promised, and what is committed. If it crashes
-            // earlier, its files are the same as if these writes had never been acknowledged.
+        // A leader reports its own progress within two ticks, and a peer saves that within a second. A member that
+        // is cut off or crashes earlier has no evidence that the leader has forgotten anything.
+        long unheardNanos = keepers.stream().allMatch(SimMember::isUp) ? 200 * MILLI : SECOND;
+        if (copyAgeNanos < unheardNanos) {
             left.retainAll(beforeCopy);
         }
         hasOneHistory = false;
