@@ -10,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +34,7 @@ final class Driver implements AutoCloseable {
 
     private final Sdk sdk;
     private final ChildProgram program;
+    private final Path log;
     private final List<URI> members;
     private final List<Relay> relays = new ArrayList<>();
     private final Queue<String> lines = new ConcurrentLinkedQueue<>();
@@ -46,7 +48,8 @@ final class Driver implements AutoCloseable {
 
     Driver(Sdk sdk, ChildProgram program, List<URI> members) throws IOException {
         this.sdk = sdk;
-        this.program = program;
+        this.log = sdk.createLog();
+        this.program = program.errorsTo(log);
         this.members = members;
         for (URI member : members) {
             relays.add(new Relay(member));
@@ -79,7 +82,7 @@ final class Driver implements AutoCloseable {
     void begin(String scenario) {
         name = sdk + "-" + scenario;
         lines.clear();
-        logStartBytes = sdk.log().toFile().length();
+        logStartBytes = log.toFile().length();
     }
 
     /// Returns the name that this driver uses for keys, topics and all else in the current scenario.
@@ -224,11 +227,16 @@ final class Driver implements AutoCloseable {
         await("the state " + event, () -> events(handle).reversed().indexOf(event) == 0);
     }
 
+    /// Returns the file that receives the driver's standard error.
+    Path log() {
+        return log;
+    }
+
     /// Returns the lines with this text that the driver has logged in this scenario.
     List<String> logged(String text) {
-        try (var log = Files.newInputStream(sdk.log())) {
-            log.skipNBytes(logStartBytes);
-            return new String(log.readAllBytes(), StandardCharsets.UTF_8)
+        try (var input = Files.newInputStream(log)) {
+            input.skipNBytes(logStartBytes);
+            return new String(input.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
                     .filter(line -> line.contains(text))
                     .toList();

@@ -6,7 +6,6 @@ import io.althing.testkit.process.ChildProgram;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -22,7 +21,6 @@ final class Drivers implements AutoCloseable {
     private static final Pattern DEFECT =
             Pattern.compile("Task was destroyed|was never (retrieved|awaited)|Exception in thread|^panic:");
 
-    private final List<Path> logs = new ArrayList<>();
     private final List<Driver> all = new ArrayList<>();
     private final Map<Driver, AssertionError> failures = new ConcurrentHashMap<>();
 
@@ -30,14 +28,12 @@ final class Drivers implements AutoCloseable {
         void run(Driver driver) throws Exception;
     }
 
-    /// Starts the drivers. Each writes to the [log][Sdk#log()] of its SDK.
+    /// Starts the drivers. Each writes to its own [log][Driver#log()].
     Drivers(List<URI> members) throws IOException {
         // Find all programs first, so that a skipped test leaves no process behind.
         var programs = new EnumMap<Sdk, ChildProgram>(Sdk.class);
         for (Sdk sdk : Sdk.selected()) {
-            Path log = Files.writeString(sdk.log(), "");
-            logs.add(log);
-            programs.put(sdk, sdk.driver().errorsTo(log));
+            programs.put(sdk, sdk.driver());
         }
         for (var each : programs.entrySet()) {
             all.add(new Driver(each.getKey(), each.getValue(), members));
@@ -83,10 +79,10 @@ final class Drivers implements AutoCloseable {
         for (Driver driver : all) {
             driver.close();
         }
-        for (Path log : logs) {
-            assertThat(Files.readAllLines(log))
+        for (Driver driver : all) {
+            assertThat(Files.readAllLines(driver.log()))
                     .filteredOn(DEFECT.asPredicate())
-                    .as(log.toString())
+                    .as(driver.log().toString())
                     .isEmpty();
         }
     }

@@ -5,6 +5,7 @@ import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.ForeignPrograms;
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -43,9 +44,10 @@ enum Sdk {
         };
     }
 
-    /// Returns the file that receives the driver's standard error.
-    Path log() {
-        return Path.of("target", "driver-" + this + ".log");
+    /// Creates a file for the standard error of one driver. It stays in `target` after the test.
+    /// Test classes run at the same time in several JVMs, so each call creates a file of its own.
+    Path createLog() throws IOException {
+        return Files.createTempFile(Path.of("target"), "driver-" + this + "-", ".log");
     }
 
     private static ChildProgram go() throws IOException {
