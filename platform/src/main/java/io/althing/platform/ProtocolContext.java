@@ -15,6 +15,7 @@ import io.althing.platform.authentication.JwtTokenProvider;
 import io.althing.platform.authentication.PasswordHasher;
 import io.althing.platform.authentication.TokenExpiry;
 import io.althing.platform.authentication.TokenProvider;
+import io.althing.platform.authentication.UncheckedPasswords;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.controller.MemberControllers;
 import io.althing.platform.grpc.AvoidHintInterceptor;
@@ -89,6 +90,7 @@ public final class ProtocolContext implements AutoCloseable {
     private final SlowRequests slowRequests;
     private final UserMeters userMeters;
     private final LoginAudit loginAudit;
+    private final UncheckedPasswords uncheckedPasswords;
     private final HotKeys hotKeys;
     private final RevisionTimes revisionTimes;
     private final CompletableFuture<Void> modulesReady;
@@ -152,6 +154,7 @@ public final class ProtocolContext implements AutoCloseable {
         this.stateReaders = new StateReaders(member, userMeters, threads("state-reads"), watchExecutor, timers);
         this.cacheFirstReads = new CacheFirstReads(threads("cache-misses"), member.memory(HeapShare.WORK));
         this.controllers = new MemberControllers(member, blockingExecutor, timers, this::provided);
+        this.uncheckedPasswords = new UncheckedPasswords();
         this.modulesReady = ModuleReadiness.await(member, timers);
     }
 
@@ -170,6 +173,7 @@ public final class ProtocolContext implements AutoCloseable {
         this.slowRequests = whole.slowRequests;
         this.userMeters = whole.userMeters;
         this.loginAudit = whole.loginAudit;
+        this.uncheckedPasswords = whole.uncheckedPasswords;
         this.hotKeys = whole.hotKeys;
         this.revisionTimes = whole.revisionTimes;
         this.modulesReady = whole.modulesReady;
@@ -344,6 +348,7 @@ public final class ProtocolContext implements AutoCloseable {
                         diagnosisLogins,
                         passwordHasher,
                         loginAudit,
+                        uncheckedPasswords,
                         () -> find(IdTokens.class)));
     }
 

@@ -39,6 +39,7 @@ public final class ClientAuthentication {
     private final DiagnosisLogins diagnosisLogins;
     private final PasswordHasher passwordHasher;
     private final LoginAudit loginAudit;
+    private final UncheckedPasswords uncheckedPasswords;
     private final Supplier<Optional<IdTokens>> idTokens;
 
     public ClientAuthentication(
@@ -48,9 +49,11 @@ public final class ClientAuthentication {
             DiagnosisLogins diagnosisLogins,
             PasswordHasher passwordHasher,
             LoginAudit loginAudit,
+            UncheckedPasswords uncheckedPasswords,
             Supplier<Optional<IdTokens>> idTokens) {
         this.idTokens = idTokens;
         this.loginAudit = loginAudit;
+        this.uncheckedPasswords = uncheckedPasswords;
         this.diagnosisLogins = diagnosisLogins;
         this.protocol = protocol;
         this.anonymousUser = User.ANONYMOUS_PREFIX + protocol;
@@ -96,6 +99,16 @@ public final class ClientAuthentication {
         }
         RequestErrors.throwIfFailed(failure);
         return caller;
+    }
+
+    /// Returns whether a password or a signature that a client has sent must be treated as no login,
+    /// because authentication is off. The member logs a warning the first time.
+    public boolean ignoresPassword() {
+        boolean isOff = !member.store().auth().isEnabled();
+        if (isOff) {
+            uncheckedPasswords.report(protocol);
+        }
+        return isOff;
     }
 
     /// Returns a hint for error messages that tells the operator how to admit clients without a
@@ -219,6 +232,11 @@ public final class ClientAuthentication {
             return;
         }
         User known = auth.user(user);
+        if (known == null && !auth.isEnabled()) {
+            // Every client may list the users now, so there is no need to hide that this one is unknown.
+            then.accept(new CheckedPassword(PasswordCheck.WRONG, Caller.ANONYMOUS));
+            return;
+        }
         passwordHasher.verify(user, address, password, known == null ? "" : known.passwordHash(), check -> {
             Caller caller =
                     known != null && check == PasswordCheck.CORRECT ? Caller.loggedIn(known, 0) : Caller.ANONYMOUS;

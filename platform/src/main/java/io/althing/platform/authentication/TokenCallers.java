@@ -31,12 +31,11 @@ public final class TokenCallers {
     /// bearer token.
     private static final String BEARER_USER = "bearer";
 
-    private final Member member;
     private final ClientAuthentication authentication;
     private final PasswordLogins logins;
 
     public TokenCallers(Member member, ClientAuthentication authentication) {
-        this.member = member;
+
         this.authentication = authentication;
         this.logins = new PasswordLogins(member, authentication);
     }
@@ -99,7 +98,7 @@ public final class TokenCallers {
 
     private CompletableFuture<Caller> identify(String token, String address, CertificateUser certificateUser) {
         int separator = token.indexOf(':');
-        if (separator < 0 || !member.store().auth().isEnabled()) {
+        if (separator < 0 || authentication.ignoresPassword()) {
             boolean isNone = token.isEmpty() || separator >= 0;
             return authentication.identify(isNone ? null : token, certificateUser, address);
         }

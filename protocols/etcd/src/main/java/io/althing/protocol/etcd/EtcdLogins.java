@@ -81,7 +81,7 @@ final class EtcdLogins {
     private void authenticate(
             StoreView store, String address, String name, String password, StreamObserver<AuthenticateResponse> call) {
         AuthState auth = store.auth();
-        if (!auth.isEnabled()) {
+        if (authentication.ignoresPassword() || !auth.isEnabled()) {
             throw EtcdErrors.authNotEnabled();
         }
         if (auth.tokenKey().isEmpty()) {

@@ -131,10 +131,10 @@ public final class AccessKeys {
     private Caller caller(ApolloRequest request, String application) {
         AuthState auth = member.store().auth();
         CertificateUser certificateUser = request.client().certificateUser();
-        if (!auth.isEnabled()) {
+        String authorization = request.header("Authorization");
+        if (authorization.isEmpty() ? !auth.isEnabled() : authentication.ignoresPassword()) {
             return Caller.ANONYMOUS;
         }
-        String authorization = request.header("Authorization");
         Caller unsigned = authentication.caller(null, certificateUser);
         if (authorization.isEmpty() && unsigned.user() != null) {
             return unsigned;

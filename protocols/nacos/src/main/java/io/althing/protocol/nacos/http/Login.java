@@ -18,7 +18,7 @@ record Login(ProtocolContext context) {
 
     CompletableFuture<NacosHttpResponse> respond(NacosHttpRequest call) {
         String name = call.parameter("username");
-        if (!context.member().store().auth().isEnabled()) {
+        if (context.authentication("nacos").ignoresPassword()) {
             return CompletableFuture.completedFuture(answer(NO_TOKEN, name));
         }
         String password = call.parameter("password");

@@ -25,6 +25,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Executes `AUTH`, `HELLO` and `CLIENT`, the commands that set or show the identity of a
 /// connection.
@@ -54,24 +55,27 @@ record ClientCommands(RedisSession session) {
         session.environment.logins.check(
                 user, givenPassword.substring(colon + 1), session.client.address(), checked::complete);
         return new PlannedReply.Deferred(checked.thenApply(outcome -> () -> {
-            session.login = requireCorrect(outcome);
+            session.login = loginOf(outcome);
             return new PlannedReply.Known(then.get());
         }));
     }
 
-    private Caller requireCorrect(Outcome<CheckedPassword> outcome) {
+    /// Returns the user of a correct password. A wrong password is no login while authentication is
+    /// off, and an error otherwise.
+    private @Nullable Caller loginOf(Outcome<CheckedPassword> outcome) {
         CheckedPassword checked = switch (outcome) {
             case Outcome.Answered<CheckedPassword>(var value) -> value;
             case Outcome.Unavailable<CheckedPassword> unavailable -> throw RequestErrors.of(unavailable);
         };
+        if (session.environment.authentication.ignoresPassword() && checked.check() != PasswordCheck.CORRECT) {
+            return null;
+        }
         if (checked.check() == PasswordCheck.THROTTLED) {
             throw new CommandException("WRONGPASS too many wrong passwords from this address: wait, and try again");
         }
         if (checked.check() != PasswordCheck.CORRECT) {
             throw new CommandException("WRONGPASS invalid username-password pair or user is disabled."
-                    + (session.auth().isEnabled()
-                            ? " If the client sends no user, give user:password as its password."
-                            : " Authentication is off: send no password, or add the user."));
+                    + " If the client sends no user, give user:password as its password.");
         }
         return checked.caller();
     }

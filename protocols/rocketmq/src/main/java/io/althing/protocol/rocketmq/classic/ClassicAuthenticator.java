@@ -31,7 +31,7 @@ final class ClassicAuthenticator {
     /// Returns the caller of a request, and counts the request towards the caller's usage. Throws
     /// if the caller is not admitted.
     Caller require(RemotingFrame request, ClientConnection client) {
-        Caller caller = member.store().auth().isEnabled() && request.fields().containsKey(SIGNATURE)
+        Caller caller = request.fields().containsKey(SIGNATURE) && !authentication.ignoresPassword()
                 ? signer(request, client.address())
                 : authentication.caller(null, client.certificateUser());
         return authentication.require(ACCESS, caller, client.meter());

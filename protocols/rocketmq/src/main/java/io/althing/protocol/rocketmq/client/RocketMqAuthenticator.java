@@ -61,10 +61,7 @@ public record RocketMqAuthenticator(Member member, ClientAuthentication authenti
 
     private Caller caller(CallHeaders headers) {
         var auth = member.store().auth();
-        if (!auth.isEnabled()) {
-            return Caller.ANONYMOUS;
-        }
-        if (headers.authorization().isEmpty()) {
+        if (headers.authorization().isEmpty() || authentication.ignoresPassword()) {
             return authentication.caller(null, headers.certificateUser());
         }
         Matcher parts = AUTHORIZATION.matcher(headers.authorization());
