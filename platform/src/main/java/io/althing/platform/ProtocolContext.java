@@ -41,6 +41,7 @@ import io.althing.platform.usage.LoginAudit;
 import io.althing.platform.usage.RefusalAudit;
 import io.althing.platform.usage.UserMeters;
 import io.althing.platform.waiting.CallbackExecutor;
+import io.althing.platform.waiting.ClientGate;
 import io.althing.platform.waiting.WaitingCalls;
 import io.althing.store.memory.HeapShare;
 import io.althing.store.memory.MemoryPool;
@@ -94,6 +95,7 @@ public final class ProtocolContext implements AutoCloseable {
     private final HotKeys hotKeys;
     private final RevisionTimes revisionTimes;
     private final CompletableFuture<Void> modulesReady;
+    private final ClientGate clientGate;
     private final ExecutorService blockingExecutor;
     private final StateReaders stateReaders;
     private final CacheFirstReads cacheFirstReads;
@@ -155,6 +157,7 @@ public final class ProtocolContext implements AutoCloseable {
         this.cacheFirstReads = new CacheFirstReads(threads("cache-misses"), member.memory(HeapShare.WORK));
         this.controllers = new MemberControllers(member, blockingExecutor, timers, this::provided);
         this.uncheckedPasswords = new UncheckedPasswords();
+        this.clientGate = new ClientGate();
         this.modulesReady = ModuleReadiness.await(member, timers);
     }
 
@@ -176,6 +179,7 @@ public final class ProtocolContext implements AutoCloseable {
         this.uncheckedPasswords = whole.uncheckedPasswords;
         this.hotKeys = whole.hotKeys;
         this.revisionTimes = whole.revisionTimes;
+        this.clientGate = whole.clientGate;
         this.modulesReady = whole.modulesReady;
         this.blockingExecutor = whole.blockingExecutor;
         this.stateReaders = whole.stateReaders;
@@ -409,6 +413,12 @@ public final class ProtocolContext implements AutoCloseable {
         return modulesReady;
     }
 
+    /// Returns the gate that keeps clients away until the member has finished its start. The server
+    /// and [#intercept] check it, so only a protocol with gRPC services of its own needs it.
+    public ClientGate clientGate() {
+        return clientGate;
+    }
+
     /// Wraps gRPC services in the interceptors that every call must pass. In this order, they:
     ///
     /// 1. delay the call until the member has caught up;
@@ -428,8 +438,8 @@ public final class ProtocolContext implements AutoCloseable {
                 new AuthenticationInterceptor(policy, member, authentication(protocol), member.majorityClock());
         var learner = new DiagnosisBypass(policy, leaderLossMonitor, new LearnerInterceptor(policy, member));
         var leaderRequired = new LeaderRequiredInterceptor(leaderLossMonitor);
-        var catchUp =
-                new DiagnosisBypass(policy, leaderLossMonitor, new CatchUpInterceptor(policy, member, modulesReady));
+        var catchUp = new DiagnosisBypass(
+                policy, leaderLossMonitor, new CatchUpInterceptor(policy, member, modulesReady, clientGate));
         return services.stream()
                 .map(service -> ServerInterceptors.intercept(
                         service,

@@ -100,6 +100,12 @@ public final class PasswordHasher implements AutoCloseable {
         execute(address, () -> then.accept(verdict(name, address, password, hash)));
     }
 
+    /// Compares a password from the member's own settings with a hash, in the background. Unlike
+    /// [#verify], a difference does not count as a failed login.
+    public void compare(String password, String hash, Consumer<Boolean> then) {
+        execute("", () -> then.accept(!hash.isEmpty() && matches(password, hash)));
+    }
+
     private void execute(String address, Runnable task) {
         queue.add(address, task);
         hashExecutor.execute(() -> queue.remove().run());

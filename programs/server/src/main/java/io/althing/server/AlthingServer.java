@@ -24,6 +24,7 @@ import io.althing.platform.ProtocolOptions;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.feature.Features;
 import io.althing.platform.permission.DeclaredRoute;
+import io.althing.server.bootstrap.AuthenticationStart;
 import io.althing.server.bootstrap.AutoRepair;
 import io.althing.server.bootstrap.ClusterBootstrap;
 import io.althing.server.bootstrap.ForcedNewCluster;
@@ -33,6 +34,7 @@ import io.althing.server.bootstrap.RootPasswordReset;
 import io.althing.server.bootstrap.SiteLinks;
 import io.althing.server.config.BackupOptions;
 import io.althing.server.config.PlaintextListener;
+import io.althing.server.config.RootPassword;
 import io.althing.server.config.ServerConfig;
 import io.althing.server.listener.ClientListener;
 import io.althing.server.listener.RunningProtocols;
@@ -165,6 +167,10 @@ public final class AlthingServer implements AutoCloseable {
             if (archiver != null) {
                 undo.push(archiver::close);
             }
+            if (config.logins().rootPassword() instanceof RootPassword password) {
+                AuthenticationStart.begin(
+                        member, protocols.context(), runtime.environment().background(), password);
+            }
             MemberVolumes volumes = runtime.volumes();
             ClientListener clients = ClientListener.open(
                     config, ready.tls(), member, runtime.network(), runtime::certificates, protocols, volumes);
@@ -222,8 +228,11 @@ public final class AlthingServer implements AutoCloseable {
         member.awaitLinearizable(outcome -> {
             switch (outcome) {
                 case Outcome.Answered<?> _ -> {
-                    Background.logFailure(protocols.context().modulesReady().thenRun(clients::serveProtocols));
-                    LOG.log(System.Logger.Level.INFO, "event=ready note=\"ready to serve client requests\"");
+                    ProtocolContext context = protocols.context();
+                    Background.logFailure(context.clientGate().opened().thenRun(() -> {
+                        Background.logFailure(context.modulesReady().thenRun(clients::serveProtocols));
+                        LOG.log(System.Logger.Level.INFO, "event=ready note=\"ready to serve client requests\"");
+                    }));
                 }
                 case Outcome.Unavailable<?>(var reason, var _, var _) -> {
                     if (reason == Outcome.Reason.TIMED_OUT) {

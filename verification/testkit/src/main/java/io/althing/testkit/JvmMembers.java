@@ -89,7 +89,9 @@ final class JvmMembers implements ClusterMembers {
 
     @Override
     public boolean isReady(int member) {
-        return member(member).isCaughtUp() && EnabledFeatures.areComplete(member(member));
+        return member(member).isCaughtUp()
+                && server(member).context().clientGate().isOpen()
+                && EnabledFeatures.areComplete(member(member));
     }
 
     @Override

@@ -89,8 +89,12 @@ public record ServerConfig(
     /// The settings of passwords and tokens.
     ///
     /// @param jwt the options for JSON Web Tokens; null if simple tokens are used
+    /// @param rootPassword turns authentication on at the start; null if none is given
     public record Logins(
-            Duration tokenLife, int bcryptCost, @Nullable JwtOptions jwt) {}
+            Duration tokenLife,
+            int bcryptCost,
+            @Nullable JwtOptions jwt,
+            @Nullable RootPassword rootPassword) {}
 
     /// Returns the rules that say which host names and origins this member accepts in HTTP
     /// requests.

@@ -109,7 +109,8 @@ public final class ServerConfigParser {
                 new ServerConfig.Logins(
                         Duration.ofSeconds(number(Setting.AUTH_TOKEN_TTL, 1, 1L << 31)),
                         (int) number(Setting.BCRYPT_COST, 4, 31),
-                        configErrors.parseOrNull(() -> AuthTokenParser.jwt(settings.value(Setting.AUTH_TOKEN)))),
+                        configErrors.parseOrNull(() -> AuthTokenParser.jwt(settings.value(Setting.AUTH_TOKEN))),
+                        RootPassword.of(settings, configErrors)),
                 (int) number(Setting.MAX_REQUEST_BYTES, 1024, REQUEST_BYTES_MAX),
                 duration(Setting.WARNING_APPLY_DURATION, Duration.ZERO),
                 (int) number(Setting.FEATURE_LEVEL_MAX, FeatureLevel.FIRST, FeatureLevel.NEWEST),

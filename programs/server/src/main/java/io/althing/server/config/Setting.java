@@ -101,6 +101,8 @@ public enum Setting {
     CIPHER_SUITES("", "for TLS 1.2, comma-separated, under their IANA names"),
     TLS_MIN_VERSION("TLS1.2", "TLS1.2 or TLS1.3"),
     TLS_MAX_VERSION("", "TLS1.2 or TLS1.3 (default: the newest)"),
+    ROOT_PASSWORD("", "turns authentication on, with this password for root; give it as ALTHING_ROOT_PASSWORD"),
+    ROOT_PASSWORD_FILE("", "file with that password, in place of --root-password"),
     AUTH_TOKEN("simple", "simple, or jwt,sign-method=RS256,priv-key=FILE,ttl=5m"),
     AUTH_TOKEN_TTL("300", "seconds that a simple token is valid"),
     BCRYPT_COST("10", "bcrypt cost factor of password hashes, 4 to 31"),

@@ -149,7 +149,8 @@ public final class ClientListener implements AutoCloseable {
         MetricsPage page = new MetricsPage(sources);
         var metricsAccess = new MetricsAccess(protocols.context(), page);
         var scrapes = protocols.context().newRequestQueue("metrics", 1, SCRAPES_WAITING_MAX);
-        HttpPages pages = new HttpPages(member, version, page, scrapes, metricsAccess, etcdMetrics);
+        var gate = protocols.context().clientGate();
+        HttpPages pages = new HttpPages(member, version, page, scrapes, metricsAccess, etcdMetrics, gate);
         ClusterOverview clusterOverview = new ClusterOverview(
                 member, network, page::text, protocols::activityJson, protocols.traffic(), InstantSource.system());
         listener.clusterOverview = clusterOverview;
@@ -160,7 +161,7 @@ public final class ClientListener implements AutoCloseable {
                 protocols.gateway()::isResponsibleFor,
                 gateway == null ? null : new ConsoleHandler(gateway, clusterOverview, metricsAccess),
                 protocols.httpRouter(),
-                member::isCaughtUp,
+                () -> member.isCaughtUp() && gate.isOpen(),
                 protocols.context().userMeters(),
                 protocols.traffic(),
                 protocols.context().member().memory(HeapShare.WORK));

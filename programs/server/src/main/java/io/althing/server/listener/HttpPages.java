@@ -12,6 +12,7 @@ import io.althing.platform.error.RequestErrors;
 import io.althing.platform.gateway.JsonGateway;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.platform.read.ReadQueue;
+import io.althing.platform.waiting.ClientGate;
 import io.althing.server.telemetry.DebugVars;
 import io.althing.server.telemetry.EtcdMetrics;
 import io.althing.server.telemetry.MetricsAccess;
@@ -77,6 +78,7 @@ final class HttpPages {
     private final MetricsPage metrics;
     private final ReadQueue scrapes;
     private final EtcdMetrics etcdMetrics;
+    private final ClientGate gate;
 
     /// Creates the pages of a member.
     ///
@@ -88,7 +90,9 @@ final class HttpPages {
             MetricsPage metrics,
             ReadQueue scrapes,
             MetricsAccess metricsAccess,
-            EtcdMetrics etcdMetrics) {
+            EtcdMetrics etcdMetrics,
+            ClientGate gate) {
+        this.gate = gate;
         this.metricsAccess = metricsAccess;
         this.etcdMetrics = etcdMetrics;
         this.member = member;
@@ -187,6 +191,8 @@ final class HttpPages {
             afterLocalRead(() -> reply.accept(healthPage(applyFailure())));
         } else if (member.status().leaderId() == 0) {
             reply.accept(healthPage("RAFT NO LEADER"));
+        } else if (!gate.isOpen()) {
+            reply.accept(healthPage("STARTING"));
         } else {
             linearizableRead(failure -> reply.accept(healthPage(failure.isEmpty() ? "" : "RANGE ERROR:" + failure)));
         }
@@ -291,7 +297,7 @@ final class HttpPages {
             return "this member has not caught up since its start";
         }
         DiskState disk = member.condition().disk().state;
-        return disk == DiskState.OK ? "" : disk.whyNotReady();
+        return disk == DiskState.OK ? gate.whyClosed() : disk.whyNotReady();
     }
 
     /// Returns why only a restart can help this member, or an empty string.

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// @param console the web console; null if this port does not serve it
 /// @param router the HTTP routes of the protocols
 /// @param isCaughtUp returns whether the member has applied all entries that were committed when it
-///     started. The protocols' routes are unavailable until then.
+///     started, and has finished its start. The protocols' routes are unavailable until then.
 record HttpServices(
         HttpPages pages,
         @Nullable JsonGateway gateway,

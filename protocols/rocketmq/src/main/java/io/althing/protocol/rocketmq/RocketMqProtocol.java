@@ -50,7 +50,8 @@ final class RocketMqProtocol implements Protocol {
         this.definition = ServerInterceptors.intercept(
                 service,
                 RocketMqAuthenticator.interceptor(),
-                new CatchUpInterceptor(new GrpcMethodPolicy() {}, context.member(), context.modulesReady()));
+                new CatchUpInterceptor(
+                        new GrpcMethodPolicy() {}, context.member(), context.modulesReady(), context.clientGate()));
         context.revocations()
                 .onChange(() -> sessions.endUnless(
                         caller -> context.authentication("rocketmq").admits(RocketMqAuthenticator.ACCESS, caller)));

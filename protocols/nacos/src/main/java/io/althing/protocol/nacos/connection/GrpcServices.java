@@ -19,6 +19,7 @@ import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.platform.usage.UsageInterceptor;
+import io.althing.platform.waiting.ClientGate;
 import io.althing.protocol.nacos.wire.Messages;
 import io.althing.protocol.nacos.wire.NacosError;
 import io.althing.protocol.nacos.wire.Payload;
@@ -68,6 +69,7 @@ public final class GrpcServices {
 
     private final Member member;
     private final CompletableFuture<Void> modulesReady;
+    private final ClientGate gate;
     private final MemoryPool responseMemory;
     private final NacosAuthenticator authenticator;
     private final Connections connections;
@@ -82,6 +84,7 @@ public final class GrpcServices {
             List<? extends RequestHandler<?, ?>> handlers) {
         this.member = context.member();
         this.modulesReady = context.modulesReady();
+        this.gate = context.clientGate();
         this.responseMemory = context.responseMemory();
         this.authenticator = authenticator;
         this.connections = connections;
@@ -134,7 +137,7 @@ public final class GrpcServices {
         Connection connection = Connections.current();
         RequestHandler<?, ?> handler = handlers.get(payload.type());
         boolean isCheck = payload.type().equals(ServerCheckRequest.class.getSimpleName());
-        if (!member.isCaughtUp()) {
+        if (!member.isCaughtUp() || !gate.isOpen()) {
             respond(call, ErrorResponse.build(NacosException.INVALID_SERVER_STATUS, "the member is starting"));
         } else if (connection.isOpenedWhileDraining) {
             // A client that was asked to move can pick this member again. This error makes it try the next member.
@@ -260,7 +263,7 @@ public final class GrpcServices {
     }
 
     private void setUp(Connection connection, Payload payload, StreamObserver<Payload> requests) {
-        if (!member.isCaughtUp()) {
+        if (!member.isCaughtUp() || !gate.isOpen()) {
             requests.onCompleted();
             return;
         }
