@@ -76,11 +76,15 @@ final class ComparedText {
 
     private ComparedText() {}
 
+    static boolean isTotal(String request) {
+        return TOTALS.matcher(request).matches();
+    }
+
     static String of(TeamRun.Sent sent, Wire.Reply reply) {
         String request = sent.request();
         String text = reply.text();
 
-        if (TOTALS.matcher(request).matches()) {
+        if (isTotal(request)) {
             return reply.isOk() + " " + namesIn(text);
         }
         if (sent.client() == Client.WITHOUT_TEAM) {
@@ -151,6 +155,12 @@ final class ComparedText {
             }
         }
         return list.toString();
+    }
+
+    /// Returns the part of a text around an index, for a report.
+    static String excerpt(String text, int at) {
+        return text.substring(Math.max(0, at - 50), Math.min(text.length(), at + 150))
+                .replaceAll("\\p{Cntrl}", " ");
     }
 
     private static String namesIn(String text) {

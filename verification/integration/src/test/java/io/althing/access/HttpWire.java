@@ -67,6 +67,10 @@ record HttpWire(SecuredCluster cluster, int port) implements Wire {
                     client.user,
                     cluster.secrets.getOrDefault(client, AccessKeys.of(cluster.user(client))));
         }
+        // This is the only long poll whose timeout is a header.
+        if (target.contains("Listening-Configs=") && target.endsWith("&waits")) {
+            return Map.of("Authorization", "Bearer " + cluster.token(client), "Long-Pulling-Timeout", "50000");
+        }
         return Map.of(
                 "Authorization",
                 (target.matches("(/[^/]+)?/openapi/v1.*|/openapi.*") ? "" : "Bearer ") + cluster.token(client));

@@ -1,5 +1,6 @@
 package io.althing.access;
 
+import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
 import io.althing.platform.permission.DeclaredRoute;
 import io.althing.protocol.nacos.wire.Payload;
@@ -17,11 +18,14 @@ import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /// Requests such as `ConfigQueryRequest JSON`, on one connection for each client.
-final class NacosWire implements Wire, AutoCloseable {
+final class NacosWire implements Wire.WithEvents {
     /// The routes that each connection uses.
     static final List<String> OF_CONNECTION =
             List.of("Request/request", "BiRequestStream/requestBiStream", "ConnectionSetupRequest");
@@ -30,6 +34,7 @@ final class NacosWire implements Wire, AutoCloseable {
     /// Completes when one of the connections ends.
     final CompletableFuture<Status> closed = new CompletableFuture<>();
 
+    private final BlockingQueue<Payload> events = new LinkedBlockingQueue<>();
     private final SecuredCluster cluster;
     private final Map<Client, ManagedChannel> channels = new EnumMap<>(Client.class);
 
@@ -52,6 +57,24 @@ final class NacosWire implements Wire, AutoCloseable {
         return new Reply(body.contains("\"resultCode\":200"), body);
     }
 
+    @Override
+    public Callable<Reply> subscribe(String request, Client client) throws Exception {
+        Reply reply = send(request, client);
+        if (!reply.isOk()) {
+            return () -> reply;
+        }
+        if (request.startsWith("SubscribeServiceRequest")) {
+            // As in Nacos, each subscription begins with the current instances.
+            nextEvent();
+        }
+        return this::nextEvent;
+    }
+
+    private Reply nextEvent() throws InterruptedException {
+        Payload event = events.poll(60, TimeUnit.SECONDS);
+        return new Reply(true, event == null ? "no event" : event.body().toStringUtf8());
+    }
+
     private ManagedChannel connect() {
         ManagedChannel channel = GrpcWire.channel(cluster.nacosGrpcPort);
         var acknowledged = new CompletableFuture<Payload>();
@@ -60,7 +83,10 @@ final class NacosWire implements Wire, AutoCloseable {
                 new ClientCall.Listener<>() {
                     @Override
                     public void onMessage(Payload payload) {
-                        acknowledged.complete(payload);
+                        if (!acknowledged.complete(payload) && payload.type().contains("Notify")) {
+                            acknowledge(stream, payload);
+                            events.add(payload);
+                        }
                     }
 
                     @Override
@@ -74,6 +100,18 @@ final class NacosWire implements Wire, AutoCloseable {
                 OF_CONNECTION.getLast(), "10.0.0.1", Map.of(), ByteString.copyFromUtf8("{\"abilityTable\":{}}")));
         acknowledged.orTimeout(60, TimeUnit.SECONDS).join();
         return channel;
+    }
+
+    /// A member sends no further event of a subscription until the last one is acknowledged.
+    private static void acknowledge(ClientCall<Payload, Payload> stream, Payload event) {
+        var id = JsonParser.parseString(event.body().toStringUtf8())
+                .getAsJsonObject()
+                .get("requestId");
+        stream.sendMessage(new Payload(
+                event.type().replace("Request", "Response"),
+                "10.0.0.1",
+                Map.of(),
+                ByteString.copyFromUtf8("{\"resultCode\":200,\"requestId\":" + id + "}")));
     }
 
     private static ClientCall<Payload, Payload> call(ManagedChannel channel, String method) {

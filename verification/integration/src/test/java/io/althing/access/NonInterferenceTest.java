@@ -1,5 +1,6 @@
 package io.althing.access;
 
+import static io.althing.access.ComparedText.excerpt;
 import static io.althing.access.TeamRun.Activity.BANK;
 import static io.althing.access.TeamRun.Activity.BANK_MIXES;
 import static io.althing.access.TeamRun.Activity.EXCEED;
@@ -44,7 +45,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// - The export, deletion and restore of `shop` leave the rows of `bank` equal.
 ///
 /// Root and a user without a team can take the place of `bank`: see [Victim]. The names that `shop`
-/// tries include [NearNames]. A [WaitingTeam] checks that the victim wakes no blocking call.
+/// tries include [NearNames]. A [WaitingTeam] checks that the victim wakes no blocking call, and a
+/// [ReadingTeam] that it changes no byte of a read.
 ///
 /// The long script is `access-matrix.txt`, which has every route. The short one is
 /// `team-names.txt`.
@@ -89,6 +91,13 @@ class NonInterferenceTest {
     @Tag("thorough")
     void noBlockingCallOfATeamNoticesTheVictim(Victim victim) throws Exception {
         faults.addAll(TeamRun.ofWaitingTeam(TeamRequest.read("team-waits.txt"), folder, victim).faults);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"TEAM", "USER_WITHOUT_TEAM", "ROOT"})
+    @Tag("thorough")
+    void theVictimChangesNoByteOfARead(Victim victim) throws IOException {
+        faults.addAll(TeamRun.ofReadingTeam(scriptFor(victim, allRoutes()), folder, victim).faults);
     }
 
     @ParameterizedTest
@@ -204,14 +213,18 @@ class NonInterferenceTest {
         return script;
     }
 
-    /// @param mixes `NEAR_NAMES`, or `SHOP` for only the usual mixes
-    private void search(List<TeamRequest> lines, Victim victim, TeamRun.Activity mixes) throws IOException {
-        // Root would succeed with the requests that administer or delete all data.
+    /// Root would succeed with the requests that administer or delete all data, so it sends none.
+    private static List<TeamRequest> scriptFor(Victim victim, List<TeamRequest> lines) throws IOException {
         var notForTeams = notForTeams();
-        List<TeamRequest> script = lines.stream()
+        return lines.stream()
                 .filter(line -> !victim.isRoot()
                         || !notForTeams.matcher(line.template()).lookingAt())
                 .toList();
+    }
+
+    /// @param mixes `NEAR_NAMES`, or `SHOP` for only the usual mixes
+    private void search(List<TeamRequest> lines, Victim victim, TeamRun.Activity mixes) throws IOException {
+        List<TeamRequest> script = scriptFor(victim, lines);
         var bank = start(script, victim, BANK);
         var shop = start(script, victim, SHOP, mixes, WITHOUT_BANK);
         var both = start(script, victim, BANK, SHOP, mixes);
@@ -286,10 +299,5 @@ class NonInterferenceTest {
                 }
             }
         });
-    }
-
-    private static String excerpt(String text, int at) {
-        return text.substring(Math.max(0, at - 50), Math.min(text.length(), at + 150))
-                .replaceAll("\\p{Cntrl}", " ");
     }
 }

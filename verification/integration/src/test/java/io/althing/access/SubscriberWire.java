@@ -5,10 +5,11 @@ import io.althing.testkit.redis.RespClient;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 
 /// Redis' commands that subscribe, each on a new connection that stays open. `READ N` waits for
 /// the next N messages of the latest connection.
-final class SubscriberWire implements Wire, AutoCloseable {
+final class SubscriberWire implements Wire.WithEvents {
     private final int port;
     private final List<RespClient> connections = new ArrayList<>();
 
@@ -38,6 +39,13 @@ final class SubscriberWire implements Wire, AutoCloseable {
             }
         }
         return new Reply(true, replies.toString());
+    }
+
+    @Override
+    public synchronized Callable<Reply> subscribe(String request, Client client) throws IOException {
+        Reply reply = send(request, client);
+        RespClient connection = connections.getLast();
+        return () -> reply.isOk() ? new Reply(true, connection.read()) : reply;
     }
 
     @Override

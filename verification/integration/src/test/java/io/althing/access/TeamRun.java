@@ -132,6 +132,17 @@ final class TeamRun {
         }
     }
 
+    /// Runs a script with a [ReadingTeam].
+    static TeamRun ofReadingTeam(List<TeamRequest> script, Path folder, Victim victim) throws IOException {
+        try (var cluster = startCluster(List.of());
+                var wires = new Wires(cluster)) {
+            var run = new TeamRun(victim, Set.of(), cluster, wires, folder);
+            run.prepare(script);
+            new ReadingTeam(run, wires, victim).run(script);
+            return run;
+        }
+    }
+
     private static SecuredCluster startCluster(List<String> moreFlags) throws IOException {
         var flags = new ArrayList<>(List.of("--auth-token-ttl=3600", "--unsafe-no-fsync=true"));
         flags.addAll(moreFlags);

@@ -19,7 +19,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Lets the team `shop` wait in blocking calls while the victim works. No call may wake, and no
-/// response of Consul may change in any byte, including its index. `team-waits.txt` has the script.
+/// response of Consul may change in any byte, including its index. Each call is also made with the
+/// victim's names, and must then be refused or keep waiting. `team-waits.txt` has the script.
 final class WaitingTeam implements AutoCloseable {
     private static final Client SHOP = Client.SHOP_WRITER;
     private static final Pattern INDEX = Pattern.compile("(?i)x-consul-index=\\[(\\d+)");
@@ -30,7 +31,7 @@ final class WaitingTeam implements AutoCloseable {
     /// The shortest timeout of the calls is 30 s. A call that returns so late was not woken.
     private static final Duration TIMEOUT = Duration.ofSeconds(29);
 
-    /// @param woken completes with the response, or with an empty text after a timeout
+    /// @param woken completes with the response, or with an empty text after a timeout or a due refusal
     private record Call(String request, CompletableFuture<String> woken) {}
 
     private final TeamRun run;
@@ -38,6 +39,7 @@ final class WaitingTeam implements AutoCloseable {
     private final Wires wires;
     private final HttpClient http = HttpClient.newHttpClient();
     private final List<Call> calls = new ArrayList<>();
+    private final List<Wire.WithEvents> subscribers = new ArrayList<>();
     private final Map<String, String> consulResponses = new LinkedHashMap<>();
 
     WaitingTeam(TeamRun run, SecuredCluster cluster, Wires wires) {
@@ -49,10 +51,17 @@ final class WaitingTeam implements AutoCloseable {
     void run(List<TeamRequest> script, Victim victim) throws Exception {
         List<TeamRequest> changes = ofKind(script, "", "soon");
         changes.forEach(line -> sendOwn(line, SHOP, "shop"));
-        for (TeamRequest line : ofKind(script, "waits", "streams")) {
-            begin(line);
+        List<TeamRequest> blocking = ofKind(script, "waits", "streams", "listens");
+        for (TeamRequest line : blocking) {
+            begin(line, "shop");
         }
         var ownCalls = List.copyOf(calls);
+        for (TeamRequest line : blocking) {
+            // Without a name, or with a variable of the victim, this would be the same call or a malformed one.
+            if (line.template().contains("TEAM") && !line.template().contains("$")) {
+                begin(line, victim.word);
+            }
+        }
         for (TeamRequest line : consulReads(script)) {
             String foreign = run.expand(line.of(victim.word));
             beginConsulQuery(run.expand(line.of("shop")));
@@ -100,31 +109,58 @@ final class WaitingTeam implements AutoCloseable {
                 .toList();
     }
 
-    private void begin(TeamRequest line) throws Exception {
-        String request = run.expand(line.of("shop"));
-        if (line.kind().equals("waits")) {
-            begin(request, () -> run.send(wires, line.protocol(), request, SHOP).text());
-        } else if (wires.of(line.protocol(), request) instanceof GrpcWire grpc) {
-            GrpcWire.Call stream = grpc.open(request, SHOP);
-            stream.next();
-            begin(request, () -> {
-                String message = stream.next().text();
-                while (HEARTBEAT.matcher(message).matches()) {
-                    message = stream.next().text();
-                }
-                return message;
-            });
-        } else {
-            var target = URI.create("http://127.0.0.1:" + cluster.port(line.protocol()) + request.split(" ", 2)[1]);
-            var watch = HttpRequest.newBuilder(target)
-                    .version(HttpClient.Version.HTTP_1_1)
-                    .header("Authorization", "Bearer " + cluster.token(SHOP))
-                    .build();
-            var events =
-                    http.send(watch, HttpResponse.BodyHandlers.ofLines()).body().iterator();
-            events.next();
-            begin(request, events::next);
-        }
+    /// @param team the team whose names the call has
+    private void begin(TeamRequest line, String team) throws Exception {
+        String request = run.expand(line.of(team));
+        Callable<Wire.Reply> response = switch (line.kind()) {
+            case "waits" -> () -> run.send(wires, line.protocol(), request, SHOP);
+            case "listens" -> connect(line.protocol()).subscribe(request, SHOP);
+            default ->
+                wires.of(line.protocol(), request) instanceof GrpcWire grpc
+                        ? openStream(grpc, request)
+                        : openHttpStream(line.protocol(), request);
+        };
+        boolean mayBeRefused = !team.equals("shop");
+        begin(request, () -> {
+            Wire.Reply reply = response.call();
+            return mayBeRefused && !reply.isOk() ? "" : "response " + reply.text();
+        });
+    }
+
+    /// Each subscription has a connection of its own, so that an event shows which one has woken.
+    private Wire.WithEvents connect(String protocol) {
+        Wire.WithEvents wire = switch (protocol) {
+            case "nacos" -> new NacosWire(cluster);
+            case "zookeeper" -> new ZooKeeperWire(cluster.port(protocol));
+            case "redis" -> new SubscriberWire(cluster.port(protocol));
+            default -> throw new AssertionError(protocol + " sends no events");
+        };
+        subscribers.add(wire);
+        return wire;
+    }
+
+    private static Callable<Wire.Reply> openStream(GrpcWire grpc, String request) throws Exception {
+        GrpcWire.Call stream = grpc.open(request, SHOP);
+        Wire.Reply first = stream.next();
+        return () -> {
+            Wire.Reply message = first.isOk() ? stream.next() : first;
+            while (HEARTBEAT.matcher(message.text()).matches()) {
+                message = stream.next();
+            }
+            return message;
+        };
+    }
+
+    private Callable<Wire.Reply> openHttpStream(String protocol, String request) throws Exception {
+        var target = URI.create("http://127.0.0.1:" + cluster.port(protocol) + request.split(" ", 2)[1]);
+        var watch = HttpRequest.newBuilder(target)
+                .version(HttpClient.Version.HTTP_1_1)
+                .header("Authorization", "Bearer " + cluster.token(SHOP))
+                .build();
+        var response = http.send(watch, HttpResponse.BodyHandlers.ofLines());
+        var events = response.body().iterator();
+        String first = events.next();
+        return () -> response.statusCode() == 200 ? new Wire.Reply(true, events.next()) : new Wire.Reply(false, first);
     }
 
     private void beginConsulQuery(String request) {
@@ -132,7 +168,7 @@ final class WaitingTeam implements AutoCloseable {
         Matcher index = INDEX.matcher(response);
         if (index.find() && consulResponses.put(request, response) == null) {
             String blocking = request + (request.contains("?") ? "&" : "?") + "wait=50s&index=" + index.group(1);
-            begin(request, () -> readConsul(blocking));
+            begin(request, () -> "response " + readConsul(blocking));
         }
     }
 
@@ -153,15 +189,18 @@ final class WaitingTeam implements AutoCloseable {
         Thread.startVirtualThread(() -> {
             try {
                 String text = response.call();
-                call.woken.complete(System.nanoTime() - beginNanos < TIMEOUT.toNanos() ? "response " + text : "");
+                call.woken.complete(System.nanoTime() - beginNanos < TIMEOUT.toNanos() ? text : "");
             } catch (Exception e) {
-                call.woken.complete(e.toString());
+                call.woken.complete(System.nanoTime() - beginNanos < TIMEOUT.toNanos() ? e.toString() : "");
             }
         });
     }
 
     @Override
-    public void close() {
+    public void close() throws IOException {
+        for (Wire.WithEvents each : subscribers) {
+            each.close();
+        }
         http.shutdownNow();
     }
 }

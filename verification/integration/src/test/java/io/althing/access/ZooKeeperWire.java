@@ -14,10 +14,11 @@ import java.nio.ByteBuffer;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 
 /// Requests such as `GET_DATA /path false`: a constant of [OpCode], and the fields of its record. `acl`
 /// stands for the open ACL, and `7L` is a long. Each client has one session.
-final class ZooKeeperWire implements Wire, AutoCloseable {
+final class ZooKeeperWire implements Wire.WithEvents {
     private static final String OPEN_ACL = "1 31 world anyone";
 
     private final int port;
@@ -76,6 +77,16 @@ final class ZooKeeperWire implements Wire, AutoCloseable {
         }
         return new Reply(
                 error == 0 && !hasFailedPart, "error " + error + " " + text + new String(response.array(), ISO_8859_1));
+    }
+
+    /// `EXISTS` also sets its watch if the node does not exist.
+    @Override
+    public Callable<Reply> subscribe(String request, Client client) throws IOException {
+        Reply reply = send(request, client);
+        if (!reply.isOk() && !reply.text().startsWith("error " + ZooKeeperError.NO_NODE.code())) {
+            return () -> reply;
+        }
+        return () -> new Reply(true, new String(receive(connect(client)).array(), ISO_8859_1));
     }
 
     void disconnect(Client client) throws IOException {
