@@ -814,6 +814,12 @@
         <artifactId>java-diff-utils</artifactId>
         <version>4.18</version>
       </dependency>
+      <!-- Only its parser for MySQL's dialect is used. It needs no other library. -->
+      <dependency>
+        <groupId>com.alibaba</groupId>
+        <artifactId>druid</artifactId>
+        <version>1.2.28</version>
+      </dependency>
       <!-- Its libraries for JSON are optional. -->
       <dependency>
         <groupId>dev.harrel</groupId>

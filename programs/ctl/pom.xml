@@ -50,6 +50,11 @@
       <groupId>io.github.java-diff-utils</groupId>
       <artifactId>java-diff-utils</artifactId>
     </dependency>
+    <!-- Parses the statements of SQL dumps. -->
+    <dependency>
+      <groupId>com.alibaba</groupId>
+      <artifactId>druid</artifactId>
+    </dependency>
     <!-- HTTP over Unix sockets. -->
     <dependency>
       <groupId>io.netty</groupId>
@@ -144,9 +149,9 @@
             <configuration>
               <includeScope>runtime</includeScope>
               <!-- Google's common messages are a tenth of all classes, and unused. Others are only annotations. The last ones
-                   belong to ZooKeeper's library: the launcher runs its commands with the server's program. With SLF4J,
-                   Netty would initialise a logger in every command. -->
-              <excludeArtifactIds>proto-google-common-protos,animal-sniffer-annotations,annotations,error_prone_annotations,j2objc-annotations,jsr305,listenablefuture,zookeeper,zookeeper-jute,audience-annotations,slf4j-api,commons-io,metrics-core,snappy-java</excludeArtifactIds>
+                   are ZooKeeper's library and the SQL parser: the launcher runs their commands with the server's
+                   program. With SLF4J, Netty would initialise a logger in every command. -->
+              <excludeArtifactIds>proto-google-common-protos,animal-sniffer-annotations,annotations,error_prone_annotations,j2objc-annotations,jsr305,listenablefuture,zookeeper,zookeeper-jute,audience-annotations,slf4j-api,commons-io,metrics-core,snappy-java,druid</excludeArtifactIds>
               <outputFile>${project.build.directory}/class-path</outputFile>
               <prefix>lib</prefix>
               <fileSeparator>/</fileSeparator>
