@@ -70,6 +70,7 @@ record Gap(String from, List<String> to, String reason) {
             spring("boot.AlthingJsonAutoConfiguration json.Jackson3Codec", "tools.jackson."),
             spring("boot3.AlthingBoot3AutoConfiguration$WithJackson boot3.Jackson2Codec", "com.fasterxml.jackson."),
             spring("boot3.Boot3LockRegistry integration.AlthingLockRegistry", "org.springframework.integration."),
+            spring("messaging.AsyncResults", "org.reactivestreams."),
             spring("propagation.FeignHeaders", "feign."),
             spring(
                     "propagation.RestClientHeaders propagation.WebClientHeaders",

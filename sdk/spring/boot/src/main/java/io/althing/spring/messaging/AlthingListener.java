@@ -17,6 +17,9 @@ import java.lang.annotation.Target;
 /// and after the last attempt of its group it goes to the topic `GROUP.dead-letters`. It can arrive more
 /// than once.
 ///
+/// If the method returns a future or a reactive type, such as `Mono`, the message is acknowledged only
+/// when that has completed without an error. A method with `@Async` must return a future.
+///
 /// The first parameter is the message: a [io.althing.client.messaging.ReceivedMessage], a `String`, a `byte[]`,
 /// or any other type, which is read from JSON. When the application stops, running calls get up to 30 s
 /// to finish.

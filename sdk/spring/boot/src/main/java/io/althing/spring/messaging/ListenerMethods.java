@@ -23,6 +23,7 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.scheduling.annotation.Async;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringValueResolver;
 
@@ -64,10 +65,20 @@ public final class ListenerMethods implements BeanPostProcessor, EmbeddedValueRe
                             + ": it needs one parameter for the message,"
                             + " and may have a KeyTransaction as a second one");
                 }
+                if (method.getReturnType() == void.class && isAsync(type, method)) {
+                    throw new IllegalStateException("@AlthingListener on " + type.getName() + "." + method.getName()
+                            + ": with @Async, its message would be acknowledged before the method has run."
+                            + " Remove @Async, or return a CompletableFuture");
+                }
                 listeners.add(new Listener(bean, AopUtils.selectInvocableMethod(method, bean.getClass()), annotation));
             });
         }
         return bean;
+    }
+
+    private static boolean isAsync(Class<?> type, Method method) {
+        return AnnotatedElementUtils.hasAnnotation(method, Async.class)
+                || AnnotatedElementUtils.hasAnnotation(type, Async.class);
     }
 
     private String resolve(String text) {
@@ -102,7 +113,7 @@ public final class ListenerMethods implements BeanPostProcessor, EmbeddedValueRe
 
     private static void invoke(Listener listener, @Nullable Object... arguments) throws Exception {
         try {
-            listener.method().invoke(listener.bean(), arguments);
+            AsyncResults.await(listener.method().invoke(listener.bean(), arguments));
         } catch (InvocationTargetException e) {
             if (e.getCause() instanceof Exception cause) {
                 throw cause;

@@ -18,12 +18,15 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.springframework.scheduling.annotation.Async;
+import reactor.core.publisher.Mono;
 
 @AlthingTest
 @Timeout(60)
@@ -77,6 +80,34 @@ class ListenerMethodsTest {
                 throw new IllegalStateException("on purpose");
             }
         }
+    }
+
+    /// Each method fails at its first attempt, but only after it has returned.
+    static class Deferred {
+        private final BlockingQueue<String> done = new LinkedBlockingQueue<>();
+
+        @AlthingListener(topic = "deferred", group = "mono")
+        Mono<Void> mono(ReceivedMessage message) {
+            return Mono.fromRunnable(() -> work("mono", message));
+        }
+
+        @AlthingListener(topic = "deferred", group = "future")
+        CompletableFuture<Void> future(ReceivedMessage message) {
+            return CompletableFuture.runAsync(() -> work("future", message));
+        }
+
+        private void work(String kind, ReceivedMessage message) {
+            if (message.attempt() == 1) {
+                throw new IllegalStateException("on purpose");
+            }
+            done.add(kind + " " + message.attempt());
+        }
+    }
+
+    static class Unobserved {
+        @Async
+        @AlthingListener(topic = "orders", group = "mail")
+        void bill(Order order) {}
     }
 
     static class Wrong {
@@ -136,6 +167,29 @@ class ListenerMethodsTest {
         assertThat(althing.kv().get("billed/2").await()).isPresent();
         assertThat(althing.topic("payments").take("steps", 1, Duration.ZERO).await())
                 .isEmpty();
+    }
+
+    @Test
+    void aMessageIsAcknowledgedOnlyWhenTheReturnedWorkHasSucceeded(Althing althing, TestCluster cluster) {
+        althing.messagingAdmin().create(TopicSettings.of("deferred")).await();
+        for (String group : new String[] {"mono", "future"}) {
+            althing.messagingAdmin()
+                    .create(GroupSettings.of(group).delays(Duration.ofMillis(1), Duration.ofMillis(1)))
+                    .await();
+        }
+        althing.topic("deferred").publish(NewMessage.of("17")).await();
+        Contexts.of(cluster).withBean(Deferred.class).run(context -> {
+            var done = context.getBean(Deferred.class).done;
+            assertThat(new String[] {done.poll(25, TimeUnit.SECONDS), done.poll(25, TimeUnit.SECONDS)})
+                    .containsExactlyInAnyOrder("mono 2", "future 2");
+        });
+    }
+
+    @Test
+    void anAsyncMethodWithoutAResultStopsTheApplication(TestCluster cluster) {
+        Contexts.of(cluster)
+                .withBean(Unobserved.class)
+                .run(context -> assertThat(context).getFailure().rootCause().hasMessageContaining("CompletableFuture"));
     }
 
     private static long processed(MeterRegistry registry, String group, String outcome) {
