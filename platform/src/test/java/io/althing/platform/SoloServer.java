@@ -4,6 +4,7 @@ import io.althing.node.metrics.EventLoopGuard;
 import io.althing.node.metrics.NodeMetrics;
 import io.althing.platform.endpoint.CertificateUser;
 import io.althing.platform.endpoint.ClientConnection;
+import io.althing.platform.endpoint.ClientRoute;
 import io.althing.platform.endpoint.HttpEndpoint;
 import io.althing.platform.endpoint.HttpExchange;
 import io.althing.platform.endpoint.ScopeHandler;
@@ -199,6 +200,11 @@ public class SoloServer implements AutoCloseable {
                 public ClientConnection client() {
                     return new ClientConnection(
                             clientAddress, new CertificateUser(certificateUser, 0), ClientMeter.NONE);
+                }
+
+                @Override
+                public ClientRoute route() {
+                    return ClientRoute.of(context.channel(), request);
                 }
 
                 @Override

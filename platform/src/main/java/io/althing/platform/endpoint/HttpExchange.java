@@ -21,6 +21,11 @@ public interface HttpExchange {
 
     ClientConnection client();
 
+    /// Returns how the client has reached this member.
+    default ClientRoute route() {
+        return ClientRoute.ANY;
+    }
+
     /// Returns the attributes that all requests on this connection share. They are thread-safe.
     default AttributeMap connectionAttributes() {
         throw new UnsupportedOperationException("this exchange has no connection");

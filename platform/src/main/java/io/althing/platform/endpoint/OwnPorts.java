@@ -5,13 +5,10 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// The addresses and the certificate of this member's ports, for protocols that tell clients how to
-/// connect. Get it from `ProtocolContext.shared`. The server provides it before it serves the first
-/// request. Thread-safe.
+/// The sockets and the certificate of this member. To tell a client where to connect, use
+/// `Addresses` instead. Get this object from `ProtocolContext.shared`. The server provides it
+/// before it serves the first request. Thread-safe.
 public interface OwnPorts {
-    /// Returns the addresses that a protocol listens on, in the order of its URLs.
-    List<InetSocketAddress> addresses(String protocol);
-
     /// Returns the addresses of all ports of this member, including the peer port. They can be
     /// wildcard addresses, and unresolved. Unix sockets are omitted.
     List<InetSocketAddress> allAddresses();

@@ -8,6 +8,7 @@ import com.google.protobuf.util.JsonFormat;
 import io.althing.format.json.InvalidJsonException;
 import io.althing.format.json.JsonTrees;
 import io.althing.platform.authentication.AuthenticationInterceptor;
+import io.althing.platform.endpoint.ForwardedRoute;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.error.RequestException;
@@ -122,7 +123,7 @@ public final class JsonGateway implements AutoCloseable {
         channel = InProcessChannelBuilder.forName(name)
                 .directExecutor()
                 .maxInboundMessageSize(Integer.MAX_VALUE)
-                .intercept(UsageInterceptor.forwarding())
+                .intercept(UsageInterceptor.forwarding(), new ForwardedRoute())
                 .build();
         webGateway = new WebGateway(services, channel, responses);
     }

@@ -5,6 +5,7 @@ import io.althing.node.Member;
 import io.althing.platform.Protocol;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.activity.ActivitySource;
+import io.althing.platform.address.Addresses;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.HttpRoute;
 import io.althing.platform.feature.Feature;
@@ -84,7 +85,7 @@ final class NativeProtocol implements Protocol, ActivitySource {
     /// Returns all native services. All except `Members` add the leader's URLs to their responses.
     @Override
     public List<ServerServiceDefinition> services() {
-        var leaderHint = new LeaderHintInterceptor(context.member());
+        var leaderHint = new LeaderHintInterceptor(context.member(), Addresses.of(context));
 
         List<ServerServiceDefinition> intercepted = definitions.stream()
                 .map(each -> each.getServiceDescriptor().getName().equals(MembersGrpc.SERVICE_NAME)

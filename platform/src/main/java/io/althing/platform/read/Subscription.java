@@ -63,6 +63,15 @@ public final class Subscription implements AutoCloseable {
         }
     }
 
+    /// Adds an action that runs when this subscription ends in any way. It may run twice.
+    public void whenEnded(Runnable action) {
+        Runnable earlier = release;
+        onRelease(() -> {
+            earlier.run();
+            action.run();
+        });
+    }
+
     /// Wraps the subscription's only task for a queue. After the subscription has ended, the result
     /// does nothing and no longer refers to the request, whose memory no connection counts any
     /// more.

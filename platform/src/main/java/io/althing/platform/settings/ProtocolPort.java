@@ -15,12 +15,14 @@ import org.jspecify.annotations.Nullable;
 /// @param variable the chart's environment variable for clients of this port, or null
 /// @param memberAddresses the setting that takes `NAME=host:port` of all members, or null if
 ///     clients do not ask one member for the others
+/// @param ownAddress the setting that overrides `--advertise` with a `host:port`, or null
 public record ProtocolPort(
         ProtocolSetting<List<ListenUrl>> setting,
         String name,
         @Nullable AddressFormat hint,
         @Nullable AddressFormat variable,
-        @Nullable ProtocolSetting<?> memberAddresses) {
+        @Nullable ProtocolSetting<?> memberAddresses,
+        @Nullable ProtocolSetting<String> ownAddress) {
     /// The format in which a client expects the list of the members' addresses.
     ///
     /// @param label the text before the addresses, or the name of the variable
@@ -29,17 +31,18 @@ public record ProtocolPort(
     public record AddressFormat(String label, String scheme, String separator) {}
 
     public static ProtocolPort of(ProtocolSetting<List<ListenUrl>> setting) {
-        return new ProtocolPort(setting, "", null, null, null);
+        return new ProtocolPort(setting, "", null, null, null, null);
     }
 
     public ProtocolPort named(String portName) {
-        return new ProtocolPort(setting, portName, hint, variable, memberAddresses);
+        return new ProtocolPort(setting, portName, hint, variable, memberAddresses, ownAddress);
     }
 
     /// Returns a copy with the hint that `althing up` prints. For example, `("apollo.meta=",
     /// "http://", ",")` prints `apollo.meta=http://a:8080,http://b:8080`.
     public ProtocolPort withHint(String label, String scheme, String separator) {
-        return new ProtocolPort(setting, name, new AddressFormat(label, scheme, separator), variable, memberAddresses);
+        return new ProtocolPort(
+                setting, name, new AddressFormat(label, scheme, separator), variable, memberAddresses, ownAddress);
     }
 
     /// Returns a copy with the environment variable that the Helm chart offers to clients. The
@@ -49,11 +52,22 @@ public record ProtocolPort(
     /// @param separator the text between two addresses; empty if clients accept only one address,
     ///     which is then that of the Kubernetes service
     public ProtocolPort withVariable(String label, String scheme, String separator) {
-        return new ProtocolPort(setting, name, hint, new AddressFormat(label, scheme, separator), memberAddresses);
+        return new ProtocolPort(
+                setting, name, hint, new AddressFormat(label, scheme, separator), memberAddresses, ownAddress);
     }
 
     public ProtocolPort withMemberAddresses(ProtocolSetting<?> addresses) {
-        return new ProtocolPort(setting, name, hint, variable, addresses);
+        return new ProtocolPort(setting, name, hint, variable, addresses, ownAddress);
+    }
+
+    public ProtocolPort withOwnAddress(ProtocolSetting<String> address) {
+        return new ProtocolPort(setting, name, hint, variable, memberAddresses, address);
+    }
+
+    /// Returns the name of the port in `--advertise`. It is the name of its flag without `listen`
+    /// and `urls`, such as `nacos-grpc` for `--nacos-grpc-listen-urls`.
+    public String label(String protocol) {
+        return (protocol + "-" + setting.name()).replaceAll("-(listen|urls)\\b", "");
     }
 
     public int number() {

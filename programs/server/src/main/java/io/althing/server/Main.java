@@ -75,6 +75,7 @@ public final class Main {
                     return CtlMain.run(rest);
                 }
                 case "wait-ready" -> WaitReadyCommand.await(EndpointOptions.of(rest, 30));
+                case "check" -> ServerConfigParser.parse(Settings.read(rest, System.getenv()));
                 case "train" -> AotTraining.run(rest);
                 case "help", "--help", "-h" -> StandardStreams.out(help());
                 default -> throw new UsageException("unknown command " + command + " (see `althing help`)");

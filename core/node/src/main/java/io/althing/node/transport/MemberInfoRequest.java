@@ -28,7 +28,9 @@ public record MemberInfoRequest(long clusterId, Topic topic) {
         /// The counts of the protocols, as a JSON object.
         TRAFFIC(4),
         /// The connected clients, as a JSON array. The requesting member must show it to root only.
-        CLIENTS(5);
+        CLIENTS(5),
+        /// The ports for clients, and how they are advertised, as a JSON object.
+        PORTS(6);
 
         private final long code;
 

@@ -3,6 +3,7 @@ package io.althing.cli.diagnostics;
 import io.althing.cli.command.Argument;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CtlCommand;
+import io.althing.cli.diagnostics.address.AddressProbe;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
 import io.althing.cli.terminal.TextTable;
@@ -12,6 +13,7 @@ import io.althing.client.admin.ClusterMember;
 import io.althing.client.error.AlthingException;
 import io.althing.client.error.UnavailableException;
 import io.althing.client.standby.Standbys;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -35,6 +37,7 @@ public final class DoctorCommand extends CtlCommand {
                 findings.addAll(RolesCheck.of(althing.access()));
             }
         }
+        findings.addAll(addressFindings(diagnosis.members()));
         if (commonOptions.isStructured()) {
             findings.forEach(each -> commonOptions.print(Json.of("grade", name(each))
                     .with("check", each.check())
@@ -67,6 +70,35 @@ public final class DoctorCommand extends CtlCommand {
             return new ClusterDiagnosis(
                     memberReports, hasLeader ? isAuthOn() : Optional.empty(), voters, Instant.now());
         }
+    }
+
+    /// Connects to the addresses that the members advertise, and returns one finding for each
+    /// member that has responded. There are none from members of version 1.1, or without the console.
+    private List<Finding> addressFindings(List<MemberReport> members) {
+        if (members.stream().noneMatch(MemberReport::knowsLeader)) {
+            // The request needs a leader to check its login, and would only wait for its timeout.
+            return List.of();
+        }
+        try (var client = new MemberHttpClient(commonOptions)) {
+            for (String endpoint : commonOptions.addresses()) {
+                try {
+                    var probes = client.console(endpoint, "/ui/addresses")
+                            .get("addresses")
+                            .valueStream()
+                            .map(each -> new AddressProbe(
+                                    each.get("member").asText(),
+                                    each.get("port").asText(),
+                                    each.get("network").asText(),
+                                    each.get("host").asText(),
+                                    each.get("number").asInt()))
+                            .toList();
+                    return PeerCheck.addresses(AddressProbe.run(probes, commonOptions.timeout()));
+                } catch (IOException _) {
+                    // The check `answers` reports a member that does not respond. Ask the next one.
+                }
+            }
+        }
+        return List.of();
     }
 
     private List<ClusterMember> members() {

@@ -123,13 +123,17 @@ public final class KubeconfigCommand extends CtlCommand {
     /// this command. If this command is connected without TLS and has no `--cacert`, the entry
     /// trusts the certificate that the member has reported.
     private Json cluster(String endpoint, JsonNode access) throws IOException, GeneralSecurityException {
-        String host = UnixSocketRequest.isFor(endpoint)
-                ? "localhost"
-                : URI.create(endpoint.contains("://") ? endpoint : "http://" + endpoint)
-                        .getHost();
+        // A member of version 1.1 reports no host.
+        String host = access.has("host")
+                ? access.get("host").asText()
+                : UnixSocketRequest.isFor(endpoint)
+                        ? "localhost"
+                        : URI.create(endpoint.contains("://") ? endpoint : "http://" + endpoint)
+                                .getHost();
         String url = "https://"
                 + (server.get().isEmpty()
                         ? host + ":" + access.get("port").asInt()
+                                + access.path("path").asText()
                         : server.get().replaceFirst("^https://", ""));
         Json cluster = Json.of("server", url);
         Path authorities = commonOptions.authorities();

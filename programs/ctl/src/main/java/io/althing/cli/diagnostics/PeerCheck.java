@@ -1,14 +1,18 @@
 package io.althing.cli.diagnostics;
 
+import io.althing.cli.diagnostics.address.AddressProbe;
 import io.althing.client.admin.MemberStatus;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /// The checks of `doctor` for a member's view of its peers: whether it is connected to them, and
-/// how far they lag behind. Also checks whether the members have a leader and a majority.
+/// how far they lag behind. Also checks whether the members have a leader and a majority, and
+/// whether their advertised addresses work.
 record PeerCheck(List<MemberReport> members) {
     private static final long BEHIND_WARNING_ENTRIES = 5_000;
     private static final String ABSTAINING = "althing_raft_abstaining";
@@ -44,6 +48,29 @@ record PeerCheck(List<MemberReport> members) {
                         "it cannot connect to " + String.join(", ", broken),
                         "check the host names, firewalls and certificates between these members; their"
                                 + " logs show why a connection was refused");
+    }
+
+    /// Returns a finding for each member's advertised addresses. A failure is only a warning,
+    /// because the address may work from where the clients are.
+    static List<Finding> addresses(List<AddressProbe.Result> results) {
+        var byMember = results.stream()
+                .collect(Collectors.groupingBy(each -> each.probe().member(), TreeMap::new, Collectors.toList()));
+        List<Finding> all = new ArrayList<>();
+        byMember.forEach((member, own) -> {
+            var topic = Finding.about("addresses", member);
+            String failed = own.stream()
+                    .filter(each -> !each.failure().isEmpty())
+                    .map(each -> each.probe().description() + " (" + each.failure() + ")")
+                    .collect(Collectors.joining(", "));
+            all.add(
+                    failed.isEmpty()
+                            ? topic.ok("all " + own.size() + " advertised addresses accept connections")
+                            : topic.warning(
+                                    "this machine cannot connect to these advertised addresses: " + failed,
+                                    "run `ctl doctor` where the clients are; if it fails there too, open or publish"
+                                            + " these ports, or correct --advertise: see docs/operate/addresses.md"));
+        });
+        return all;
     }
 
     /// Returns the name of the member with this hexadecimal id, or the id itself if that member did

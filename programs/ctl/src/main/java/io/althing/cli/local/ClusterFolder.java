@@ -58,6 +58,11 @@ public record ClusterFolder(Path path) {
         return path.resolve("stopping");
     }
 
+    /// Returns the file of [MemberSettings].
+    Path settings() {
+        return path.resolve("settings");
+    }
+
     /// Returns the file with the cluster's master key, which the first call creates. Only its owner
     /// can read it.
     Path secretKeys() throws IOException {
@@ -229,6 +234,7 @@ public record ClusterFolder(Path path) {
         Files.deleteIfExists(node.log());
         Files.deleteIfExists(stoppingMarker());
         Files.deleteIfExists(path.resolve(SECRET_KEYS));
+        Files.deleteIfExists(settings());
         Files.deleteIfExists(marker());
         return path.toFile().delete();
     }

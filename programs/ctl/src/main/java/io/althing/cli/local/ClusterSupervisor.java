@@ -56,6 +56,9 @@ public final class ClusterSupervisor {
     /// member starts while a signal handler stops the others.
     private volatile boolean isStopping;
 
+    /// Whether a member has refused a read for lack of a login.
+    private volatile boolean needsLogin;
+
     ClusterSupervisor(ClusterFolder folder, Launcher launcher, PrintStream notes) {
         this.folder = folder;
         this.launcher = launcher;
@@ -84,6 +87,11 @@ public final class ClusterSupervisor {
     public static ClusterSupervisor create(ClusterFolder folder, int count, Launcher launcher, PrintStream notes)
             throws LauncherException {
         return new ClusterSupervisor(folder.create(count, 1, false), launcher, notes);
+    }
+
+    /// Returns whether authentication was on when the members became ready.
+    boolean needsLogin() {
+        return needsLogin;
     }
 
     public ClusterFolder folder() {
@@ -138,19 +146,20 @@ public final class ClusterSupervisor {
         }
         Files.deleteIfExists(folder.stoppingMarker());
         RunningCluster.record(folder, System.getenv());
+        var settings = MemberSettings.saved(folder, System.getenv());
         Map<LocalMember, MemberCommandLine> commandLines = new HashMap<>();
         for (List<LocalMember> cluster : folder.clusters()) {
-            var commandLine = new MemberCommandLine(cluster);
+            var commandLine = new MemberCommandLine(cluster, settings);
             cluster.forEach(member -> commandLines.put(member, commandLine));
         }
         for (LocalMember member : members) {
             List<String> command = new ArrayList<>(List.of(launcher.script().toString(), "member"));
             command.addAll(Objects.requireNonNull(commandLines.get(member)).flags(member, notes));
-            if (System.getenv("ALTHING_SECRET_KEYS") == null) {
+            if (!settings.has("secret-keys")) {
                 command.add("--secret-keys=file:" + folder.secretKeys());
             }
             // The demo has backups only so that the console can show them. They are deleted with its data.
-            if (folder.isOfDemo() && System.getenv("ALTHING_BACKUP_TO") == null) {
+            if (folder.isOfDemo() && !settings.has("backup-to")) {
                 command.add(
                         "--backup-to=" + Files.createDirectories(folder.path().resolve("backups")));
             }
@@ -158,7 +167,7 @@ public final class ClusterSupervisor {
                 command.add("--standby-of=" + folder.sourceOf(member));
             }
             LogRotation.rotate(member.log());
-            Process process = new ProcessBuilder(command)
+            Process process = settings.processFor(command)
                     .redirectInput(new File("/dev/null"))
                     .redirectOutput(
                             ProcessBuilder.Redirect.appendTo(member.log().toFile()))
@@ -179,7 +188,7 @@ public final class ClusterSupervisor {
         if (addresses == null) {
             stopAll();
             throw LauncherException.failed(
-                    "a node needs the Kubernetes API, whose port is taken; stopped the cluster.");
+                    "a node needs the Kubernetes API, which is off or whose port is taken; stopped the cluster.");
         }
         // An old node may still be running if the members were stopped one by one.
         stopNode();
@@ -277,6 +286,7 @@ public final class ClusterSupervisor {
         } catch (AuthenticationException | AccessDeniedException _) {
             // A rejected login also means ready: a member checks permissions only after it has confirmed that its
             // state is current.
+            needsLogin = true;
             return Optional.empty();
         } catch (AlthingException e) {
             return Optional.of(String.valueOf(e.getMessage()));

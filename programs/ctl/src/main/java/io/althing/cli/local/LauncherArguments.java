@@ -80,6 +80,11 @@ public final class LauncherArguments {
                         .substring(1));
     }
 
+    /// Returns the arguments that no method has removed.
+    List<String> rest() {
+        return List.copyOf(rest);
+    }
+
     public void end() throws LauncherException {
         if (!rest.isEmpty()) {
             throw LauncherException.misused(command + " does not know '" + rest.getFirst() + "'.");

@@ -3,7 +3,9 @@ package io.althing.cli.local;
 import io.althing.cli.terminal.ShutdownHooks;
 import io.althing.cli.terminal.Terminal;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,7 +87,7 @@ public final class LauncherCommands {
         boolean hasContainers = arguments.flag("--containers");
         boolean hasNode = arguments.flag("--node") || hasContainers;
         boolean hasStandby = arguments.flag("--standby") || folder.hasStandby();
-        arguments.end();
+        var settings = MemberSettings.given(arguments.rest(), environment);
         if (!nodeSettings.isEmpty() && !hasNode) {
             throw LauncherException.misused(nodeSettings.getFirst() + " is a setting of the node: add --node.");
         }
@@ -98,11 +100,13 @@ public final class LauncherCommands {
                             + " '%3$s down' stops all (each with --data if you gave it).")
                     .formatted(folder, String.join(",", folder.endpoints()), launcher.name()));
         }
+        check(settings, folder.members(count));
         ClusterSupervisor.checkPorts(count * clusters, launcher);
         ClusterSupervisor supervisor = new ClusterSupervisor(folder.create(count, clusters, hasStandby), launcher, err);
         Thread onSignal = new Thread(() -> stopAfterSignal(supervisor), "stop");
         Runtime.getRuntime().addShutdownHook(onSignal);
         try {
+            settings.save(supervisor.folder());
             supervisor.startAll();
             if (isNew && clusters > 1 && !hasStandby) {
                 LocalShards.createMap(supervisor.folder());
@@ -113,12 +117,9 @@ public final class LauncherCommands {
                 supervisor.startNode(flags);
             }
             announce(supervisor.folder());
+            warnIfUnprotected(settings, supervisor);
             if (hasNode) {
-                out.println("  " + launcher.name()
-                        + " ctl kubeconfig > kubeconfig && kubectl --kubeconfig kubeconfig get nodes");
-                out.println("The node '" + LocalNode.NAME + "' runs pods: while authentication is off,"
-                        + " each program on this machine can run "
-                        + (hasContainers ? "containers." : "commands as you."));
+                announceNode(hasContainers);
             }
             out.println(isDetached ? "Stop it with: " + launcher.downCommand(supervisor.folder()) : "Ctrl-C stops it.");
             launcher.prepareCacheInBackground();
@@ -132,6 +133,27 @@ public final class LauncherCommands {
         } finally {
             ShutdownHooks.cancel(onSignal);
         }
+    }
+
+    private void check(MemberSettings settings, List<LocalMember> members) throws LauncherException, IOException {
+        if (!settings.words().isEmpty()) {
+            var silent = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
+            settings.check(launcher, new MemberCommandLine(members, settings).flags(members.getLast(), silent));
+        }
+    }
+
+    private void warnIfUnprotected(MemberSettings settings, ClusterSupervisor supervisor) {
+        if (settings.listensBeyondLoopback() && !supervisor.needsLogin()) {
+            err.println("Warning: authentication is off, so anyone who can reach this machine can read, change and"
+                    + " delete all data. Turn it on with '" + launcher.name() + " ctl auth enable', or omit --listen.");
+        }
+    }
+
+    private void announceNode(boolean hasContainers) {
+        out.println(
+                "  " + launcher.name() + " ctl kubeconfig > kubeconfig && kubectl --kubeconfig kubeconfig get nodes");
+        out.println("The node '" + LocalNode.NAME + "' runs pods: while authentication is off,"
+                + " each program on this machine can run " + (hasContainers ? "containers." : "commands as you."));
     }
 
     /// Returns the number of clusters for `--standby`.

@@ -97,13 +97,15 @@ public record LocalMember(Path folder, int number) {
     /// Returns the address of each protocol other than etcd's, as the member has logged them at its
     /// most recent start.
     Map<String, String> servedAddresses() throws IOException {
-        Pattern started = Pattern.compile("event=protocol_started protocol=([a-z0-9]+) listen=\\[[a-z]+://([^],]+)");
+        Pattern started =
+                Pattern.compile("event=protocol_started protocol=([a-z0-9]+) listen=\\[[a-z]+://(.*?):(\\d+)[],]");
         Map<String, String> complete = new LinkedHashMap<>();
         Map<String, String> latest = new LinkedHashMap<>();
         readLog(line -> {
             Matcher protocol = started.matcher(line);
             if (protocol.find()) {
-                latest.put(protocol.group(1), protocol.group(2));
+                String host = MemberSettings.isWildcard(protocol.group(2)) ? HOST : protocol.group(2);
+                latest.put(protocol.group(1), host + ":" + protocol.group(3));
             } else if (line.contains("event=serving ")) {
                 complete.clear();
                 complete.putAll(latest);

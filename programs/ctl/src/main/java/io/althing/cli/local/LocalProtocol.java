@@ -26,9 +26,8 @@ public record LocalProtocol(String label, List<Port> ports, List<String> flags) 
     ///     omits this port
     /// @param scheme the text before each address
     /// @param separator the text between two addresses
-    /// @param addressesFlag the flag of `serve` that takes the addresses of all members; empty if
-    ///     there is none
-    public record Port(int number, String hint, String scheme, String separator, String addressesFlag) {
+    /// @param flag the flag of `serve` that moves the port, without dashes
+    public record Port(int number, String hint, String scheme, String separator, String flag) {
         int at(LocalMember member) {
             return number + member.portOffset();
         }
@@ -66,11 +65,12 @@ public record LocalProtocol(String label, List<Port> ports, List<String> flags) 
     /// @param addresses the addresses of the main port on those members
     List<String> hints(List<LocalMember> members, List<String> addresses) {
         List<String> hints = new ArrayList<>(List.of(ports.getFirst().hint + join(addresses)));
+        String host = addresses.getFirst().replaceFirst("\\d+$", "");
         for (Port port : ports.subList(1, ports.size())) {
             if (!port.hint.isEmpty()) {
                 hints.add(port.hint
                         + port.join(members.stream()
-                                .map(member -> LocalMember.HOST + ":" + port.at(member))
+                                .map(member -> host + port.at(member))
                                 .toList()));
             }
         }
@@ -93,7 +93,7 @@ public record LocalProtocol(String label, List<Port> ports, List<String> flags) 
                         port.get("hint").asText(),
                         port.get("scheme").asText(),
                         port.get("separator").asText(),
-                        port.get("addressesFlag").asText()));
+                        port.get("flag").asText()));
         var flags = line.get("flags").valueStream().map(JsonNode::asText);
         return new LocalProtocol(line.get("label").asText(), ports.toList(), flags.toList());
     }

@@ -23,7 +23,12 @@ public record EnabledProtocol(ProtocolModule module, ProtocolSettings settings) 
     ///
     /// @param portOffset the number that is added to each default port of a protocol
     static List<EnabledProtocol> of(
-            Settings settings, List<String> names, int portOffset, ServerTlsOptions tls, ConfigErrors configErrors) {
+            Settings settings,
+            List<String> names,
+            AddressOptions shared,
+            int portOffset,
+            ServerTlsOptions tls,
+            ConfigErrors configErrors) {
         checkNames(names, configErrors);
         List<EnabledProtocol> enabled = new ArrayList<>();
         for (ProtocolModule module : ProtocolModules.installed()) {
@@ -34,8 +39,10 @@ public record EnabledProtocol(ProtocolModule module, ProtocolSettings settings) 
             for (ProtocolSetting<?> setting : module.settings()) {
                 String flag = new ProtocolFlags.Flag(module, setting).name();
                 String value = settings.protocolValue(flag);
-                if (value == null && isOn && portOffset != 0) {
-                    value = shiftedDefault(setting, portOffset);
+                if (value == null
+                        && isOn
+                        && (portOffset != 0 || !shared.listen().isEmpty())) {
+                    value = movedDefault(setting, shared, portOffset);
                 }
                 if (value != null && isOn) {
                     given.put(setting, value);
@@ -56,12 +63,11 @@ public record EnabledProtocol(ProtocolModule module, ProtocolSettings settings) 
         return enabled;
     }
 
-    /// Returns the default value of a setting with `portOffset` added to each port. Returns null if
-    /// the default value contains no listen URLs.
-    private static @Nullable String shiftedDefault(ProtocolSetting<?> setting, int portOffset) {
+    /// Returns the default value of a setting at the addresses of `--listen`, with `portOffset` added
+    /// to each port. Returns null if the default value contains no listen URLs.
+    private static @Nullable String movedDefault(ProtocolSetting<?> setting, AddressOptions shared, int portOffset) {
         String urls = listenUrls(setting.parser().parse(setting.defaultValue()))
-                .map(url -> url.toString().replaceFirst("\\d+$", "")
-                        + (url.address().getPort() + portOffset))
+                .flatMap(url -> shared.moved(url, portOffset))
                 .collect(Collectors.joining(","));
         return urls.isEmpty() ? null : urls;
     }

@@ -50,11 +50,15 @@ public record ServerConfig(
     public record Storage(Path directory, Path journalDirectory, StorageQuota quota, CompactionPolicy compaction) {}
 
     /// Where the member listens, and where clients and peers are told to reach it.
+    ///
+    /// @param advertiseClient the client URLs in the stored list of members
+    /// @param shared the settings for the ports of all protocols
     public record Urls(
             List<String> listenClient,
             List<String> advertiseClient,
             List<String> listenPeer,
-            List<String> advertisePeer) {}
+            List<String> advertisePeer,
+            AddressOptions shared) {}
 
     /// How a member without data finds its cluster.
     ///
@@ -104,7 +108,7 @@ public record ServerConfig(
         var ofProtocols = protocols.stream()
                 .flatMap(protocol -> protocol.listenUrls().stream())
                 .map(ListenUrl::toString);
-        List<String> names = Stream.concat(own, ofProtocols)
+        List<String> names = Stream.concat(Stream.concat(own, urls.shared().urls()), ofProtocols)
                 .map(url -> BrowserRules.hostName(url.substring(url.indexOf("://") + "://".length())))
                 .toList();
         return new BrowserRules(clients.hosts(), names, clients.origins());

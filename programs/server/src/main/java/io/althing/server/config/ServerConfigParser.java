@@ -54,15 +54,17 @@ public final class ServerConfigParser {
     private ServerConfig toConfig() throws UsageException {
         int before = configErrors.size();
         String name = settings.value(Setting.NAME);
-        List<String> listenClients = urls(Setting.LISTEN_CLIENT_URLS);
+        List<String> advertiseClients = urls(Setting.ADVERTISE_CLIENT_URLS);
+        AddressOptions shared = AddressOptions.of(settings, advertiseClients, configErrors);
+        List<String> listenClients = listenClients(shared);
         List<String> listenPeers = urls(Setting.LISTEN_PEER_URLS);
         Map<String, List<String>> named = founders();
         List<String> advertisePeers = settings.isGiven(Setting.INITIAL_ADVERTISE_PEER_URLS)
                 ? urls(Setting.INITIAL_ADVERTISE_PEER_URLS)
                 : named.getOrDefault(name, listenPeers);
         Map<String, List<String>> cluster = named.isEmpty() ? Map.of(name, advertisePeers) : named;
+        List<String> ownPeers = cluster.getOrDefault(name, advertisePeers);
         long heartbeat = number(Setting.HEARTBEAT_INTERVAL, 1, ELECTION_MILLIS_MAX);
-        int portOffset = (int) number(Setting.PROTOCOL_PORT_OFFSET, 0, ListenUrl.PORT_MAX);
         long election = number(Setting.ELECTION_TIMEOUT, 1, ELECTION_MILLIS_MAX);
         // Check combinations of settings only if each setting is valid by itself.
         if (configErrors.size() == before) {
@@ -71,7 +73,6 @@ public final class ServerConfigParser {
         }
         String dataDir = settings.value(Setting.DATA_DIR);
         Path directory = dataDir.isEmpty() ? path(Setting.NAME, name + ".etcd") : path(Setting.DATA_DIR, dataDir);
-        listenClients.addAll(urls(Setting.LISTEN_CLIENT_HTTP_URLS));
         ServerTlsOptions tls = tls(directory, listenClients, listenPeers, cluster);
         List<String> meeting = urls(Setting.DISCOVERY_ENDPOINTS);
         ClusterDiscoveryOptions discovery =
@@ -82,18 +83,13 @@ public final class ServerConfigParser {
                 new ServerConfig.Storage(directory, journalDirectory(directory), quota(directory), compaction()),
                 new ServerConfig.Urls(
                         listenClients,
-                        settings.isGiven(Setting.ADVERTISE_CLIENT_URLS)
-                                ? urls(Setting.ADVERTISE_CLIENT_URLS)
-                                : reachable(listenClients),
+                        shared.storedClientUrls(
+                                advertiseClients.isEmpty() ? listenClients : advertiseClients, ownPeers),
                         listenPeers,
-                        cluster.getOrDefault(name, advertisePeers)),
+                        ownPeers,
+                        shared),
                 initialCluster(cluster, !named.isEmpty(), discovery),
-                new ServerConfig.Recovery(
-                        isTrue(Setting.AUTO_REPAIR),
-                        isTrue(Setting.FORCE_NEW_CLUSTER),
-                        isTrue(Setting.ACCEPT_DATA_LOSS),
-                        SkipFlag.parse(
-                                settings.list(Setting.SKIP_COMMAND), isTrue(Setting.FORCE_NEW_CLUSTER), configErrors)),
+                recovery(),
                 new MemberOptions.Consensus(
                         Duration.ofMillis(heartbeat),
                         Duration.ofMillis(election),
@@ -120,26 +116,42 @@ public final class ServerConfigParser {
                 tls,
                 BackupOptions.of(settings, isTrue(Setting.ALLOW_PLAINTEXT), configErrors),
                 StandbyOptions.of(settings, isTrue(Setting.ALLOW_PLAINTEXT), configErrors),
-                EnabledProtocol.of(settings, settings.list(Setting.PROTOCOLS), portOffset, tls, configErrors),
+                protocols(shared, tls),
                 isTrue(Setting.ALLOW_PLAINTEXT));
         return checked(config);
+    }
+
+    private ServerConfig.Recovery recovery() {
+        return new ServerConfig.Recovery(
+                isTrue(Setting.AUTO_REPAIR),
+                isTrue(Setting.FORCE_NEW_CLUSTER),
+                isTrue(Setting.ACCEPT_DATA_LOSS),
+                SkipFlag.parse(settings.list(Setting.SKIP_COMMAND), isTrue(Setting.FORCE_NEW_CLUSTER), configErrors));
     }
 
     /// Checks what can be judged only when each setting is valid, and throws all errors.
     private ServerConfig checked(ServerConfig config) throws UsageException {
         configErrors.throwIfAny();
+        config.urls().shared().checkPorts(config, configErrors);
         IdleSettings.refuse(settings, config, configErrors);
         settings.checkFormerDirectory(config.storage().directory());
         configErrors.throwIfAny();
         return config;
     }
 
-    /// Returns the listen URLs to advertise by default. Unix sockets are omitted unless there is no
-    /// other URL, because clients on other machines cannot use them.
-    private static List<String> reachable(List<String> listened) {
-        List<String> tcp =
-                listened.stream().filter(url -> url.startsWith("http")).toList();
-        return tcp.isEmpty() ? listened : tcp;
+    private List<String> listenClients(AddressOptions shared) {
+        boolean hasCertificate = !settings.value(Setting.CERT_FILE).isEmpty() || isTrue(Setting.AUTO_TLS);
+        List<String> all =
+                settings.isGiven(Setting.LISTEN_CLIENT_URLS) || shared.listen().isEmpty()
+                        ? urls(Setting.LISTEN_CLIENT_URLS)
+                        : new ArrayList<>(shared.listenClient(hasCertificate));
+        all.addAll(urls(Setting.LISTEN_CLIENT_HTTP_URLS));
+        return all;
+    }
+
+    private List<EnabledProtocol> protocols(AddressOptions shared, ServerTlsOptions tls) {
+        int portOffset = (int) number(Setting.PROTOCOL_PORT_OFFSET, 0, ListenUrl.PORT_MAX);
+        return EnabledProtocol.of(settings, settings.list(Setting.PROTOCOLS), shared, portOffset, tls, configErrors);
     }
 
     /// Returns the directory of the journal. As in etcd, `--wal-dir` may name the data directory

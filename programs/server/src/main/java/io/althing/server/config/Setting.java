@@ -3,6 +3,7 @@ package io.althing.server.config;
 import io.althing.api.mapping.Spelling;
 import io.althing.store.cluster.FeatureLevel;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -13,8 +14,11 @@ import org.jspecify.annotations.Nullable;
 public enum Setting {
     NAME("default", "name of this member"),
     DATA_DIR("", "directory of its data (default: <name>.etcd)"),
-    LISTEN_CLIENT_URLS("http://localhost:2379", "where clients are served"),
-    ADVERTISE_CLIENT_URLS("", "URLs that clients get to connect to (default: the listened URLs)"),
+    LISTEN("", "address on which all protocols listen at their usual ports, such as 0.0.0.0 (default: loopback)"),
+    ADVERTISE("", "[NETWORK=][PORT@]HOST or URL at which clients reach this member (default: as they dialled it)"),
+    PUBLISHED_AT("", "in a container: [PORT@]HOST at which programs on its host reach the published ports"),
+    LISTEN_CLIENT_URLS("http://localhost:2379", "where the client port listens, in place of --listen"),
+    ADVERTISE_CLIENT_URLS("", "URLs of the client port that all clients get, in place of --advertise"),
     LISTEN_PEER_URLS("http://localhost:2380", "where other members connect"),
     INITIAL_ADVERTISE_PEER_URLS("", "where other members reach this one"),
     INITIAL_CLUSTER("", "all initial members, as name=url,name=url"),
@@ -156,6 +160,11 @@ public enum Setting {
 
     boolean isSwitch() {
         return defaultValue.equals("true") || defaultValue.equals("false");
+    }
+
+    /// Returns whether the flag may be repeated. Its values then form one list.
+    public boolean isRepeatable() {
+        return List.of(LISTEN, ADVERTISE, PUBLISHED_AT).contains(this);
     }
 
     static @Nullable Setting of(String flag) {

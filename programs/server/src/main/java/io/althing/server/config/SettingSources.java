@@ -199,7 +199,16 @@ final class SettingSources {
     }
 
     private void addFlag(String flag, String value) {
-        given.add(new Given(flag, value, Source.FLAG, "--" + flag));
+        String all = value;
+        if (Setting.of(flag) instanceof Setting setting && setting.isRepeatable()) {
+            for (Given earlier : List.copyOf(given)) {
+                if (earlier.source == Source.FLAG && earlier.flag.equals(flag)) {
+                    given.remove(earlier);
+                    all = earlier.value + "," + value;
+                }
+            }
+        }
+        given.add(new Given(flag, all, Source.FLAG, "--" + flag));
     }
 
     private void readFile(String file) throws UsageException {

@@ -12,6 +12,7 @@ import io.althing.node.environment.Peer;
 import io.althing.node.transport.MemberInfoRequest;
 import io.althing.node.transport.NettyPeerNetwork;
 import io.althing.node.transport.PeerQueryClient;
+import io.althing.platform.address.MemberPorts;
 import io.althing.platform.expansion.JsonText;
 import io.althing.platform.scope.ScopedThreads;
 import io.althing.server.traffic.ProtocolTraffic;
@@ -57,6 +58,9 @@ public final class ClusterOverview implements AutoCloseable {
 
     private final SharedResult<ObjectNode> picture = new SharedResult<>(FRESH, this::collect);
 
+    /// The ports of this member; null until they are open.
+    private volatile @Nullable MemberPorts ports;
+
     /// The client for requests to other members. The first request creates it.
     @GuardedBy("this")
     private @Nullable PeerQueryClient call;
@@ -94,6 +98,7 @@ public final class ClusterOverview implements AutoCloseable {
             case ACTIVITY -> activity.get();
             case TRAFFIC -> JsonRecords.write(traffic.report());
             case CLIENTS -> JsonRecords.write(traffic.clients());
+            case PORTS -> ports == null ? "" : JsonRecords.write(ports);
         };
         network.memberInfoSource(own);
     }
@@ -159,6 +164,26 @@ public final class ClusterOverview implements AutoCloseable {
             }
         }
         throw new IOException("no member has the id " + Long.toHexString(memberId));
+    }
+
+    /// Sets the ports that this member reports to the others.
+    public void report(MemberPorts opened) {
+        ports = opened;
+    }
+
+    /// Requests the ports of another member.
+    ///
+    /// @throws IOException if the member does not respond, is still starting, or is too old
+    public MemberPorts portsOf(long memberId) throws IOException {
+        String json = fromMember(memberId, MemberInfoRequest.Topic.PORTS);
+        if (json.isEmpty()) {
+            throw new IOException("it is still starting");
+        }
+        try {
+            return JsonRecords.parse(JsonText.ofLimited(json), MemberPorts.class);
+        } catch (InvalidJsonException e) {
+            throw new IOException("its ports are not valid JSON", e);
+        }
     }
 
     private ObjectNode collect() {

@@ -1,10 +1,13 @@
 package io.althing.server.console;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.format.json.JsonRecords;
 import io.althing.format.json.JsonTrees;
 import io.althing.lab.Lab;
 import io.althing.node.transport.MemberInfoRequest;
+import io.althing.platform.address.Addresses;
 import io.althing.platform.endpoint.ClientConnection;
+import io.althing.platform.endpoint.ClientRoute;
 import io.althing.platform.endpoint.HttpRouter;
 import io.althing.platform.endpoint.RoutePattern;
 import io.althing.platform.expansion.JsonText;
@@ -30,6 +33,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -75,7 +79,8 @@ public final class ConsoleHandler {
     /// A request to the console.
     ///
     /// @param name the part of the path after `/ui/`
-    private record Request(FullHttpRequest http, ClientConnection client, String name, RouteAccess access) {}
+    private record Request(
+            FullHttpRequest http, ClientConnection client, ClientRoute route, String name, RouteAccess access) {}
 
     private record Route(String method, String pattern, RouteAccess access, BiConsumer<Exchange, Request> handler)
             implements RoutePattern {}
@@ -84,6 +89,7 @@ public final class ConsoleHandler {
             new Route(RoutePattern.ANY_METHOD, ROOT + "/cluster", RouteAccess.USER, this::ask),
             new Route(RoutePattern.ANY_METHOD, ROOT + "/metrics", RouteAccess.USER, this::ask),
             new Route(RoutePattern.ANY_METHOD, ROOT + "/protocols", RouteAccess.USER, this::ask),
+            new Route(RoutePattern.ANY_METHOD, ROOT + "/addresses", RouteAccess.USER, this::ask),
             new Route(RoutePattern.ANY_METHOD, ROOT + "/attention", RouteAccess.USER, this::ask),
             new Route(RoutePattern.ANY_METHOD, ROOT + "/clients", RouteAccess.ROOT, this::ask),
             new Route(RoutePattern.ANY_METHOD, ROOT + "/activity", RouteAccess.ROOT, this::ask),
@@ -104,13 +110,16 @@ public final class ConsoleHandler {
 
     private final MetricsAccess metricsAccess;
     private final JsonGateway gateway;
+    private final Addresses addresses;
     private final ClusterOverview overview;
     private final ClusterTraffic traffic;
     private final ClusterAttention attention;
     private final ConsoleAssets consoleAssets = new ConsoleAssets();
     private final Lab lab = new Lab(this::denial);
 
-    public ConsoleHandler(JsonGateway gateway, ClusterOverview clusterOverview, MetricsAccess metricsAccess) {
+    public ConsoleHandler(
+            JsonGateway gateway, ClusterOverview clusterOverview, MetricsAccess metricsAccess, Addresses addresses) {
+        this.addresses = addresses;
         this.metricsAccess = metricsAccess;
         this.gateway = gateway;
         this.overview = clusterOverview;
@@ -141,7 +150,8 @@ public final class ConsoleHandler {
         String name = path.substring(Math.min(path.length(), ROOT.length() + 1));
         if (router.find(exchange.isHead ? "GET" : request.method().name(), path)
                 instanceof HttpRouter.Found<Route> found) {
-            found.route().handler.accept(exchange, new Request(request, client, name, found.route().access));
+            var route = ClientRoute.of(context.channel(), request);
+            found.route().handler.accept(exchange, new Request(request, client, route, name, found.route().access));
         } else {
             exchange.refuse(
                     HttpResponseStatus.METHOD_NOT_ALLOWED, "the console's files are read with GET", "GET, HEAD");
@@ -207,6 +217,7 @@ public final class ConsoleHandler {
         switch (request.name) {
             case "cluster" -> exchange.sendJson(overview.current());
             case "protocols" -> exchange.sendJson(traffic.protocols());
+            case "addresses" -> exchange.sendJson(JsonRecords.write(Map.of("addresses", addresses.all(request.route))));
             case "clients" -> exchange.sendJson(traffic.clients());
             case "attention" -> exchange.sendJson(attention.findings(audienceOf(request)));
             default -> respondOfMember(exchange, request, body);

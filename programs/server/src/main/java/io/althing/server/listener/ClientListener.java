@@ -6,6 +6,7 @@ import io.althing.node.maintenance.DiskSpaceMonitor;
 import io.althing.node.metrics.EventLoopGuard;
 import io.althing.node.transport.NettyChannels;
 import io.althing.node.transport.NettyPeerNetwork;
+import io.althing.platform.address.Addresses;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.GrpcEndpoint;
 import io.althing.platform.endpoint.OwnPorts;
@@ -15,7 +16,8 @@ import io.althing.platform.metrics.MetricsSource;
 import io.althing.platform.permission.DeclaredRoute;
 import io.althing.platform.settings.ListenUrl;
 import io.althing.protocol.etcd.EtcdOptions;
-import io.althing.server.config.PlaintextListener;
+import io.althing.server.address.OpenPorts;
+import io.althing.server.address.PlaintextListener;
 import io.althing.server.config.ServerConfig;
 import io.althing.server.config.StandbyOptions;
 import io.althing.server.console.ClusterOverview;
@@ -79,6 +81,7 @@ public final class ClientListener implements AutoCloseable {
     private final ProtocolListener protocolListener;
     private final @Nullable Tracing tracing;
     private final SlowStart slowStart;
+    private final OpenPorts openPorts;
     private @Nullable ClusterOverview clusterOverview;
     private Supplier<List<DeclaredRoute>> routes = List::of;
 
@@ -98,9 +101,10 @@ public final class ClientListener implements AutoCloseable {
                 new ConnectionMemory(member.condition().memory()));
         this.optionalTls = new OptionalTls(config);
         this.tracing = tracing;
+        this.openPorts = new OpenPorts(config, member);
         this.slowStart = new SlowStart(member.condition().warmth(), System::nanoTime);
         this.protocolListener = new ProtocolListener(
-                loops, tls, optionalTls, config.tls().isCertificateLogin(), connectionLimits, httpRules);
+                loops, tls, optionalTls, config.tls().isCertificateLogin(), connectionLimits, httpRules, openPorts);
     }
 
     /// Opens all ports.
@@ -159,7 +163,10 @@ public final class ClientListener implements AutoCloseable {
                 pages,
                 gateway,
                 protocols.gateway()::isResponsibleFor,
-                gateway == null ? null : new ConsoleHandler(gateway, clusterOverview, metricsAccess),
+                gateway == null
+                        ? null
+                        : new ConsoleHandler(
+                                gateway, clusterOverview, metricsAccess, Addresses.of(protocols.context())),
                 protocols.httpRouter(),
                 () -> member.isCaughtUp() && gate.isOpen(),
                 protocols.context().userMeters(),
@@ -167,6 +174,8 @@ public final class ClientListener implements AutoCloseable {
                 protocols.context().member().memory(HeapShare.WORK));
         try {
             listener.listen(config, member, protocols, calls, http);
+            clusterOverview.report(
+                    listener.openPorts.advertise(protocols.context(), network, clusterOverview::portsOf));
         } catch (IOException e) {
             listener.close();
             listener.stopEventLoops();
@@ -194,11 +203,6 @@ public final class ClientListener implements AutoCloseable {
         routes = () -> Stream.concat(protocols.declaredRoutes().stream(), http.ownRoutes())
                 .toList();
         protocols.context().provide(OwnPorts.class, new OwnPorts() {
-            @Override
-            public List<InetSocketAddress> addresses(String protocol) {
-                return protocolAddresses(protocol);
-            }
-
             @Override
             public List<InetSocketAddress> allAddresses() {
                 Stream<SocketAddress> ofServer = Stream.of(
@@ -232,6 +236,7 @@ public final class ClientListener implements AutoCloseable {
                     null,
                     slowStart::admit,
                     user -> new HttpHandler(http, user, () -> !user.isEmpty() && isAuthOn(member))));
+            openPorts.addClientPort(servers.getLast().getListenSockets().getFirst(), endpoint.isEncrypted());
         }
         ConnectionLimits monitors = connectionLimits.forMonitors();
         for (String url : config.clients().metricsUrls()) {
@@ -278,6 +283,12 @@ public final class ClientListener implements AutoCloseable {
                         endpoint.connections(),
                         () -> true,
                         null));
+                openPorts.add(
+                        protocol.configured(),
+                        protocol.protocol(),
+                        endpoint.listen(),
+                        url,
+                        opened.getLast().getListenSockets().getFirst());
                 protocols
                         .traffic()
                         .of(protocol.name())
@@ -327,6 +338,7 @@ public final class ClientListener implements AutoCloseable {
     public void serveProtocols() {
         protocolListener.serve();
         slowStart.caughtUp();
+        openPorts.warnIfUnprotected();
         if (detectsTls) {
             optionalTls.prepare();
         }

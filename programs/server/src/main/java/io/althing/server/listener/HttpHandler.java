@@ -4,6 +4,8 @@ import io.althing.node.transport.Channels;
 import io.althing.node.transport.NettyChannels;
 import io.althing.platform.endpoint.CertificateUser;
 import io.althing.platform.endpoint.ClientConnection;
+import io.althing.platform.endpoint.ClientRoute;
+import io.althing.platform.endpoint.ForwardedRoute;
 import io.althing.platform.endpoint.HttpRoute;
 import io.althing.platform.endpoint.HttpRouter;
 import io.althing.platform.gateway.JsonGateway;
@@ -125,9 +127,9 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
             } else if (isCertificateIgnored.getAsBoolean()) {
                 send(context, isKept, isHead, text(HttpResponseStatus.BAD_REQUEST, CERTIFICATE_IGNORED));
             } else {
-                inScope(
-                        request,
-                        () -> UsageInterceptor.forward(meter, () -> call(gateway, context, request, path, isKept)));
+                Runnable call =
+                        () -> UsageInterceptor.forward(meter, () -> call(gateway, context, request, path, isKept));
+                inScope(request, () -> ForwardedRoute.run(ClientRoute.of(context.channel(), request), call));
             }
         } else if (console != null && console.upgrade(context, request, path)) {
             context.pipeline().remove(RequestDeadline.class);

@@ -10,6 +10,7 @@ import io.althing.platform.settings.ListenUrl;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.platform.usage.ByteCounter;
 import io.althing.platform.usage.ClientMeter;
+import io.althing.server.address.OpenPorts;
 import io.althing.server.limit.ConnectionLimits;
 import io.althing.server.limit.FlowControl;
 import io.althing.server.listener.RunningProtocols.RunningProtocol;
@@ -61,6 +62,7 @@ final class ProtocolListener {
     private final boolean isCertificateLogin;
     private final ConnectionLimits connectionLimits;
     private final HttpRules httpRules;
+    private final OpenPorts openPorts;
     private final Map<String, List<Channel>> ports = new TreeMap<>();
     private final Map<String, ChannelGroup> connections = new TreeMap<>();
 
@@ -75,7 +77,9 @@ final class ProtocolListener {
             OptionalTls optionalTls,
             boolean isCertificateLogin,
             ConnectionLimits connectionLimits,
-            HttpRules httpRules) {
+            HttpRules httpRules,
+            OpenPorts openPorts) {
+        this.openPorts = openPorts;
         this.loops = loops;
         this.tls = tls;
         this.optionalTls = optionalTls;
@@ -94,6 +98,12 @@ final class ProtocolListener {
                     running.name(), any -> new DefaultChannelGroup(GlobalEventExecutor.INSTANCE));
             for (ListenUrl url : running.configured().settings().get(endpoint.listen())) {
                 opened.add(listen(running, url, endpoint, accepted, protocols));
+                openPorts.add(
+                        running.configured(),
+                        running.protocol(),
+                        endpoint.listen(),
+                        url,
+                        opened.getLast().localAddress());
             }
         }
         for (UdpEndpoint endpoint : running.protocol().udpEndpoints()) {
@@ -112,6 +122,12 @@ final class ProtocolListener {
                                                 counts.requestCounter(),
                                                 endpoint.handlers().get())))
                                 .bind(NettyChannels.resolve(url.address()))));
+                openPorts.add(
+                        running.configured(),
+                        running.protocol(),
+                        endpoint.listen(),
+                        url,
+                        opened.getLast().localAddress());
             }
         }
     }

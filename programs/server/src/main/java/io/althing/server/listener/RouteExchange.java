@@ -2,6 +2,7 @@ package io.althing.server.listener;
 
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.ClientConnection;
+import io.althing.platform.endpoint.ClientRoute;
 import io.althing.platform.endpoint.HttpExchange;
 import io.althing.platform.endpoint.HttpStream;
 import io.althing.platform.error.ErrorKind;
@@ -64,6 +65,11 @@ final class RouteExchange implements HttpExchange, PendingResponse {
         scope.reserveIn(memory);
         scope.memory()
                 .received(request.uri().length() + Math.min(request.content().readableBytes(), QUEUED_BODY_BYTES_MAX));
+    }
+
+    @Override
+    public ClientRoute route() {
+        return ClientRoute.of(context.channel(), request);
     }
 
     /// Describes a request for the log, without its query, which can hold a token.

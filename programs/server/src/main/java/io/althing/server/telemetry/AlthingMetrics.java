@@ -14,7 +14,7 @@ import io.althing.node.transport.NettyPeerNetwork;
 import io.althing.platform.metrics.MetricsSource;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.raft.log.LogPosition;
-import io.althing.server.config.PlaintextListener;
+import io.althing.server.address.PlaintextListener;
 import io.althing.server.limit.ConnectionLimits;
 import io.althing.store.StoreView;
 import io.althing.store.cluster.FeatureLevel;

@@ -105,7 +105,7 @@ class EverySettingTest {
             String flag = "--" + name + "=2";
             assertThat(start(Map.of(), file, flag).refusal()).contains("--" + name + " and", "different values");
             assertThat(start(Map.of(), file, "--" + name + "=1").refusal()).doesNotContain("different values");
-            if (!Setting.isOfEtcd(name)) {
+            if (!Setting.isOfEtcd(name) && !(Setting.of(name) instanceof Setting own && own.isRepeatable())) {
                 assertThat(start(Map.of(), flag, "--" + name + "=1").refusal()).contains("given twice");
             }
             for (String variable : variables(name)) {

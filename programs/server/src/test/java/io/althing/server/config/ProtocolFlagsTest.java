@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.althing.platform.ProtocolModules;
 import io.althing.platform.settings.ListenUrl;
+import io.althing.server.address.PlaintextListener;
 import io.althing.server.lines.LinesModule;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -4,10 +4,10 @@ import io.althing.feature.config.service.ConfigAccess;
 import io.althing.feature.config.service.SentReleases;
 import io.althing.platform.Protocol;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.address.Addresses;
 import io.althing.platform.authentication.TokenCallers;
 import io.althing.platform.endpoint.HttpEndpoint;
 import io.althing.platform.metrics.PrometheusText;
-import io.althing.platform.settings.ListenUrl;
 import io.althing.platform.settings.ProtocolSettings;
 import io.althing.protocol.apollo.client.AccessKeys;
 import io.althing.protocol.apollo.client.ConfigRoutes;
@@ -33,8 +33,6 @@ final class ApolloProtocol implements Protocol {
         var access = new ConfigAccess(context);
         var namespaces = new Namespaces(
                 settings.get(ApolloProtocolModule.ORGANISATION), settings.get(ApolloProtocolModule.ENVIRONMENT));
-        boolean isEncrypted =
-                settings.get(ApolloProtocolModule.LISTEN_URLS).stream().allMatch(ListenUrl::isEncrypted);
         var authentication = context.authentication("apollo");
         var accessKeys =
                 new AccessKeys(context, authentication, context.member().majorityClock(), namespaces);
@@ -45,7 +43,7 @@ final class ApolloProtocol implements Protocol {
         List<ApolloRoute> routes = Stream.of(
                         new ServiceRoutes(
                                         context.member(),
-                                        isEncrypted ? "https" : "http",
+                                        Addresses.of(context).port("apollo"),
                                         settings.get(ApolloProtocolModule.SERVICE_ADDRESSES))
                                 .all(),
                         new ConfigRoutes(access, accessKeys, namespaces, sentReleases).all(),

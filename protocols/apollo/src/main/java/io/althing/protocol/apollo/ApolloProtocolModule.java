@@ -3,6 +3,8 @@ package io.althing.protocol.apollo;
 import io.althing.platform.Protocol;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.ProtocolModule;
+import io.althing.platform.address.AddressSettings;
+import io.althing.platform.endpoint.ServerAddress;
 import io.althing.platform.settings.ListenUrl;
 import io.althing.platform.settings.ProtocolPort;
 import io.althing.platform.settings.ProtocolSetting;
@@ -20,7 +22,7 @@ public final class ApolloProtocolModule implements ProtocolModule {
     static final ProtocolSetting<List<Address>> SERVICE_ADDRESSES = new ProtocolSetting<>(
             "service-addresses",
             "",
-            "[NAME=]host:port of all members as clients reach them, comma-separated; needed if their ports differ",
+            "[NAME=]host:port of all members for all clients, comma-separated, in place of --advertise",
             ApolloProtocolModule::parseAddresses);
     static final ProtocolSetting<String> ORGANISATION = new ProtocolSetting<>(
             "organisation",
@@ -73,11 +75,12 @@ public final class ApolloProtocolModule implements ProtocolModule {
     }
 
     private static Address parseAddress(String value) {
-        if (!value.matches("([^=]+=)?([\\w.-]+|\\[[\\p{XDigit}:.]+]):\\d{1,5}")) {
+        int equals = value.indexOf('=');
+        ServerAddress address = AddressSettings.hostAndPort(value.substring(equals + 1));
+        if (equals == 0 || address == null) {
             throw new IllegalArgumentException("has \"" + value + "\" where host:port or NAME=host:port is expected");
         }
-        int equals = value.indexOf('=');
-        return new Address(value.substring(0, Math.max(0, equals)), value.substring(equals + 1));
+        return new Address(value.substring(0, Math.max(0, equals)), address);
     }
 
     private static String parseName(String value) {

@@ -6,9 +6,11 @@ import io.althing.feature.registry.state.RegistryView;
 import io.althing.feature.registry.state.datacenter.RegistryLocation;
 import io.althing.feature.registry.state.model.Node;
 import io.althing.feature.registry.state.model.ServiceInstance;
-import io.althing.node.Member;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.address.Addresses;
+import io.althing.platform.address.AdvertisedPort;
 import io.althing.platform.authentication.ClientAuthentication;
+import io.althing.platform.endpoint.ClientRoute;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.platform.read.ReadPermission;
 import io.althing.platform.read.StateAccess;
@@ -19,13 +21,13 @@ import io.althing.protocol.dns.answer.DnsResponder;
 import io.althing.store.StoreView;
 import io.althing.store.data.Bytes;
 import java.net.InetAddress;
-import java.net.URI;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A [DnsDirectory] that reads this member's copy of the registry, which may lag behind the leader.
@@ -162,16 +164,11 @@ final class RegistryDirectory implements DnsDirectory {
 
     @Override
     public List<InetAddress> servers() {
-        List<InetAddress> servers = new ArrayList<>();
-        for (Member.MemberView each : context.member().members()) {
-            for (String url : each.clientUrls()) {
-                String host = URI.create(url).getHost();
-                InetAddress address = host == null ? null : DnsResponder.address(host.replaceAll("[\\[\\]]", ""));
-                if (address != null && !servers.contains(address)) {
-                    servers.add(address);
-                }
-            }
-        }
-        return servers;
+        AdvertisedPort port = Addresses.of(context).otherPort("dns-udp");
+        return context.member().members().stream()
+                .flatMap(each -> port.of(each, ClientRoute.ANY).stream())
+                .flatMap(address -> Stream.ofNullable(DnsResponder.address(address.host())))
+                .distinct()
+                .toList();
     }
 }

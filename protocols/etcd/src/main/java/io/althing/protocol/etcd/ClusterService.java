@@ -2,7 +2,10 @@ package io.althing.protocol.etcd;
 
 import io.althing.node.Member;
 import io.althing.node.MemberIds;
+import io.althing.platform.address.Addresses;
+import io.althing.platform.address.RouteInterceptor;
 import io.althing.platform.authentication.AuthenticationInterceptor;
+import io.althing.platform.endpoint.ClientRoute;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.PeerUrls;
 import io.althing.platform.grpc.UnaryResponses;
@@ -33,12 +36,14 @@ import java.util.function.Supplier;
 /// its response headers have no revision.
 final class ClusterService extends ClusterGrpc.ClusterImplBase {
     private final Member member;
+    private final Addresses addresses;
     private final EtcdOptions options;
     private final InstantSource clock;
     private final EtcdResponses responses;
 
-    ClusterService(Member member, EtcdOptions options, InstantSource clock) {
+    ClusterService(Member member, Addresses addresses, EtcdOptions options, InstantSource clock) {
         this.member = member;
+        this.addresses = addresses;
         this.options = options;
         this.clock = clock;
         this.responses = new EtcdResponses(member);
@@ -46,19 +51,20 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     @Override
     public void memberList(MemberListRequest request, StreamObserver<MemberListResponse> call) {
+        ClientRoute route = RouteInterceptor.current();
         Caller caller = AuthenticationInterceptor.currentCaller();
         if (NewerFields.isLinearizable(request)) {
-            UnaryResponses.respondLinearizable(member, call, store -> list(store, caller));
+            UnaryResponses.respondLinearizable(member, call, store -> list(store, caller, route));
         } else {
-            UnaryResponses.checked(call, () -> UnaryResponses.complete(call, list(member.store(), caller)));
+            UnaryResponses.checked(call, () -> UnaryResponses.complete(call, list(member.store(), caller, route)));
         }
     }
 
-    private MemberListResponse list(StoreView store, Caller caller) {
+    private MemberListResponse list(StoreView store, Caller caller, ClientRoute route) {
         RequestErrors.throwIfFailed(store.authorizer().checkAuthenticated(caller));
         return MemberListResponse.newBuilder()
                 .setHeader(header())
-                .addAllMembers(members())
+                .addAllMembers(members(route))
                 .build();
     }
 
@@ -66,6 +72,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
     /// voter is a learner until it has caught up.
     @Override
     public void memberAdd(MemberAddRequest request, StreamObserver<MemberAddResponse> call) {
+        ClientRoute route = RouteInterceptor.current();
         UnaryResponses.checked(call, () -> {
             List<String> urls = PeerUrls.validated(request.getPeerURLsList());
             long id = MemberIds.addedMember(urls, clock.instant().getEpochSecond())
@@ -80,19 +87,20 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
                                     .setID(id)
                                     .addAllPeerURLs(urls)
                                     .setIsLearner(request.getIsLearner()))
-                            .addAllMembers(members())
+                            .addAllMembers(members(route))
                             .build());
         });
     }
 
     @Override
     public void memberRemove(MemberRemoveRequest request, StreamObserver<MemberRemoveResponse> call) {
+        ClientRoute route = RouteInterceptor.current();
         change(
                 call,
                 new MembershipChange.Remove(request.getID()),
                 () -> MemberRemoveResponse.newBuilder()
                         .setHeader(header())
-                        .addAllMembers(members().stream()
+                        .addAllMembers(members(route).stream()
                                 .filter(each -> each.getID() != request.getID())
                                 .toList())
                         .build());
@@ -100,6 +108,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     @Override
     public void memberUpdate(MemberUpdateRequest request, StreamObserver<MemberUpdateResponse> call) {
+        ClientRoute route = RouteInterceptor.current();
         UnaryResponses.checked(
                 call,
                 () -> change(
@@ -107,18 +116,19 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
                         new MembershipChange.Update(request.getID(), PeerUrls.validated(request.getPeerURLsList())),
                         () -> MemberUpdateResponse.newBuilder()
                                 .setHeader(header())
-                                .addAllMembers(members())
+                                .addAllMembers(members(route))
                                 .build()));
     }
 
     @Override
     public void memberPromote(MemberPromoteRequest request, StreamObserver<MemberPromoteResponse> call) {
+        ClientRoute route = RouteInterceptor.current();
         change(
                 new CountedPromotion(call, member.metrics()),
                 new MembershipChange.Promote(request.getID()),
                 () -> MemberPromoteResponse.newBuilder()
                         .setHeader(header())
-                        .addAllMembers(members())
+                        .addAllMembers(members(route))
                         .build());
     }
 
@@ -133,13 +143,13 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
         return responses.header(0);
     }
 
-    private List<io.etcd.jetcd.api.Member> members() {
+    private List<io.etcd.jetcd.api.Member> members(ClientRoute route) {
         return member.members().stream()
                 .map(each -> io.etcd.jetcd.api.Member.newBuilder()
                         .setID(each.id())
                         .setName(each.name())
-                        .addAllPeerURLs(each.peerUrls())
-                        .addAllClientURLs(each.clientUrls())
+                        .addAllPeerURLs(Addresses.peerUrls(each))
+                        .addAllClientURLs(addresses.clientUrls(each.id(), each.clientUrls(), route))
                         .setIsLearner(each.isLearner() && !isExpectedVoter(each.id()))
                         .build())
                 .toList();

@@ -3,6 +3,8 @@ package io.althing.protocol.etcd;
 import io.althing.node.Member;
 import io.althing.platform.Protocol;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.address.Addresses;
+import io.althing.platform.address.RouteInterceptor;
 import io.althing.platform.grpc.JsonRoute;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.platform.waiting.CallbackExecutor;
@@ -43,7 +45,9 @@ public final class EtcdProtocol implements Protocol {
                 new KvService(context, options).definition(),
                 new EtcdLeaseService(member, context.cacheFirstReads()).definition(),
                 new WatchService(context, options).definition(),
-                new ClusterService(member, options, InstantSource.system()).bindService(),
+                ServerInterceptors.intercept(
+                        new ClusterService(member, Addresses.of(context), options, InstantSource.system()),
+                        new RouteInterceptor()),
                 new MaintenanceService(context, options, snapshots).definition(),
                 new AuthService(member, context.passwordHasher(), new EtcdLogins(context)).definition(),
                 new EtcdLockService(member, lockQueues).bindService(),

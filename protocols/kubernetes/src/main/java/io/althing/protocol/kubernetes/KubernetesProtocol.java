@@ -5,6 +5,7 @@ import io.althing.feature.kubernetes.rbac.Authorization;
 import io.althing.node.Member;
 import io.althing.platform.Protocol;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.address.Addresses;
 import io.althing.platform.endpoint.HttpEndpoint;
 import io.althing.platform.endpoint.HttpRoute;
 import io.althing.platform.metrics.PrometheusText;
@@ -74,7 +75,8 @@ final class KubernetesProtocol implements Protocol {
 
         handlers.add(new PodLogs(context, authorization).handler());
         handlers.addAll(new PodSessions(context, authorization).handlers());
-        var discovery = new DiscoveryRoutes(member, apis, handlers, LockObjects.KINDS, parsing);
+        var discovery = new DiscoveryRoutes(
+                member, Addresses.of(context).port("kubernetes"), apis, handlers, LockObjects.KINDS, parsing);
         var resources = new ResourceRoutes(context, users, bodies, reads, handlers);
         List<KubernetesRoute> routes = new ArrayList<>(discovery.routes());
         for (String pattern : List.of("/api/{*}", "/apis/{*}")) {

@@ -128,7 +128,7 @@ class HttpInstancesTest {
     @Test
     void theMembersAreListedAsNodes() {
         String nodes = "/v2/core/cluster/node/list";
-        assertThat(send("GET", nodes + "?state=up")).contains("\"address\":\"client:", "\"state\":\"UP\"");
+        assertThat(send("GET", nodes + "?state=up")).contains("\"address\":\"127.0.0.1:", "\"state\":\"UP\"");
         assertThat(send("GET", nodes + "?state=DOWN")).contains("\"data\":[]");
         assertThat(send("GET", nodes + "?address=other")).contains("\"data\":[]");
         assertThat(send("GET", nodes + "?state=odd")).startsWith("400 ");

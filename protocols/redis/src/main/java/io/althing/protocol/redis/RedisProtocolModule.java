@@ -3,25 +3,26 @@ package io.althing.protocol.redis;
 import io.althing.platform.Protocol;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.ProtocolModule;
+import io.althing.platform.address.AddressSettings;
+import io.althing.platform.endpoint.ServerAddress;
 import io.althing.platform.settings.ListenUrl;
 import io.althing.platform.settings.ProtocolPort;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.platform.settings.ProtocolSettings;
 import io.althing.platform.team.TeamNames;
 import io.althing.protocol.redis.connection.RedisEnvironment;
-import io.althing.protocol.redis.sentinel.RedisAddress;
 import java.util.List;
+import java.util.Map;
 
 /// Declares the name, the settings and the port of the Redis protocol, and starts the protocol.
 public final class RedisProtocolModule implements ProtocolModule {
     static final ProtocolSetting<List<ListenUrl>> LISTEN_URLS =
             ProtocolSetting.tcp("listen-urls", 6379, "where Redis' clients connect");
 
-    private static final ProtocolSetting<List<RedisAddress>> ADVERTISED_ADDRESSES = new ProtocolSetting<>(
-            "advertised-addresses",
-            "",
-            "NAME=host:port of all members for clients of Sentinels, comma-separated; needed if their ports differ",
-            RedisAddress::parseAll);
+    private static final ProtocolSetting<Map<String, ServerAddress>> ADVERTISED_ADDRESSES =
+            AddressSettings.memberAddresses(
+                    "advertised-addresses",
+                    "NAME=host:port of all members for all clients of Sentinels, in place of --advertise");
 
     private static final ProtocolSetting<List<String>> MASTER_NAMES = new ProtocolSetting<>(
             "master-names",

@@ -42,8 +42,7 @@ final class RocketMqFixture extends SoloServer {
     private final ManagedChannel channel;
 
     RocketMqFixture(boolean createsTopics) throws Exception {
-        protocol =
-                closedLater(new RocketMqProtocol(context, createsTopics, new BrokerAddresses(context, "", Map.of())));
+        protocol = closedLater(new RocketMqProtocol(context, createsTopics, new BrokerAddresses(context, Map.of())));
         context.provide(MessagingFeature.GroupRetention.class, MessagingFeature.GroupRetention.DEFAULT);
         context.controllers().start("messaging", new MessagingFeature().controllers());
         String name = UUID.randomUUID().toString();

@@ -45,7 +45,7 @@ final class SeataProtocol implements Protocol {
         this.environment = SeataEnvironment.start(context);
         var participants = environment.participants();
         ParticipantCallers.of(context).register(BranchTarget.SCHEME, participants);
-        OwnServices.of(context).offer(Coordinator.SERVICE, coordinator.address());
+        OwnServices.of(context).offer(Coordinator.SERVICE, "seata", Coordinator.NODE_PREFIX);
         this.controllers = context.controllers();
         this.isRegistered = !coordinator.registries().isEmpty();
         controllers.start("seata", List.of(CallsForLeader.spec(participants)));

@@ -3,6 +3,8 @@ package io.althing.protocol.seata;
 import io.althing.platform.Protocol;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.ProtocolModule;
+import io.althing.platform.address.AddressSettings;
+import io.althing.platform.address.Addresses;
 import io.althing.platform.settings.ListenUrl;
 import io.althing.platform.settings.ProtocolPort;
 import io.althing.platform.settings.ProtocolSetting;
@@ -10,10 +12,8 @@ import io.althing.platform.settings.ProtocolSettings;
 import io.althing.platform.team.TeamNames;
 import io.althing.protocol.seata.discovery.Coordinator;
 import io.althing.protocol.seata.discovery.Registry;
-import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /// Declares the name, the settings and the port of the Seata protocol, and starts the protocol.
@@ -35,11 +35,8 @@ public final class SeataProtocolModule implements ProtocolModule {
             "public@@SEATA_GROUP@@seata-server,public@@DEFAULT_GROUP@@seata-server",
             "services in Nacos' registry, as NAMESPACE@@GROUP@@NAME, comma-separated",
             Coordinator::parseServices);
-    static final ProtocolSetting<Optional<InetSocketAddress>> ADVERTISE_ADDRESS = new ProtocolSetting<>(
-            "advertise-address",
-            "",
-            "host:port in the registries; by default the port that listens, at the host of the client URL",
-            Coordinator::parseAddress);
+    static final ProtocolSetting<String> ADVERTISE_ADDRESS = AddressSettings.ownAddress(
+            "advertise-address", "host:port in the registries for all clients, in place of --advertise");
 
     @Override
     public String name() {
@@ -58,8 +55,10 @@ public final class SeataProtocolModule implements ProtocolModule {
 
     @Override
     public List<ProtocolPort> ports() {
-        return List.of(
-                ProtocolPort.of(LISTEN_URLS).withHint("grouplist=", "", ";").withVariable("SEATA_GROUPLIST", "", ";"));
+        return List.of(ProtocolPort.of(LISTEN_URLS)
+                .withHint("grouplist=", "", ";")
+                .withVariable("SEATA_GROUPLIST", "", ";")
+                .withOwnAddress(ADVERTISE_ADDRESS));
     }
 
     @Override
@@ -75,7 +74,7 @@ public final class SeataProtocolModule implements ProtocolModule {
                 settings.get(REGISTRIES),
                 settings.get(CLUSTER),
                 settings.get(NACOS_SERVICES),
-                () -> settings.get(ADVERTISE_ADDRESS).or(() -> Coordinator.listeningAddress(context)));
+                Addresses.of(context).otherPort("seata"));
         return new SeataProtocol(context, coordinator);
     }
 }

@@ -257,7 +257,8 @@ class LauncherTest {
 
     @Test
     void wrongArgumentsAreReportedAndNothingStarts() throws Exception {
-        assertMisused("'up' does not take it", "up does not know '--frobnicate'.", "up", "--frobnicate");
+        assertMisused("no member takes it", "unknown flag --frobnicate", "up", "--frobnicate");
+        assertMisused("'up' sets it", "up chooses --name itself", "up", "--name=a");
         assertMisused("no number", "--members must be a number from 1 to 7, not '9'.", "up", "--members", "9");
         assertMisused("no value", "--data needs a folder.", "up", "--data");
         assertMisused("'down' does not take it", "down does not know 'all'.", "down", "all");

@@ -154,12 +154,7 @@ class GeneratedFilesTest {
 
     private static LocalProtocol.Port localPort(DeclaredPort declared) {
         var hint = Objects.requireNonNullElse(declared.port().hint(), new AddressFormat("", "", ","));
-        var addresses = declared.port().memberAddresses();
         return new LocalProtocol.Port(
-                declared.number(),
-                hint.label(),
-                hint.scheme(),
-                hint.separator(),
-                addresses == null ? "" : declared.flagOf(addresses));
+                declared.number(), hint.label(), hint.scheme(), hint.separator(), declared.flag());
     }
 }

@@ -72,7 +72,8 @@ public final class ApolloApi {
                     UrlEncoding.parameters(uri.rawQuery()),
                     http.headers(),
                     Bytes.wrap(ByteBufUtil.getBytes(http.content())),
-                    exchange.client());
+                    exchange.client(),
+                    exchange.route());
             api = api(match.route());
             result = match.route().handler().apply(request);
         } catch (RuntimeException e) {

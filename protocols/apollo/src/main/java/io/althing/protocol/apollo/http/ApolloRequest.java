@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.althing.format.json.InvalidJsonException;
 import io.althing.format.json.JsonRecords;
 import io.althing.platform.endpoint.ClientConnection;
+import io.althing.platform.endpoint.ClientRoute;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestException;
 import io.althing.platform.expansion.JsonText;
@@ -30,7 +31,8 @@ public record ApolloRequest(
         Map<String, List<String>> parameters,
         HttpHeaders headers,
         Bytes body,
-        ClientConnection client) {
+        ClientConnection client,
+        ClientRoute route) {
     /// Returns the value of the route's `{}` placeholder with this index, counted from 0.
     public String part(int position) {
         return parts.get(position);

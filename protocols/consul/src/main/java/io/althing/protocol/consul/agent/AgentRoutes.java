@@ -7,6 +7,7 @@ import io.althing.format.json.JsonTrees;
 import io.althing.node.ClusterHealth;
 import io.althing.node.Member;
 import io.althing.node.Member.MemberView;
+import io.althing.platform.address.Addresses;
 import io.althing.platform.settings.GoDuration;
 import io.althing.platform.settings.ListenUrl;
 import io.althing.protocol.consul.filter.Filter;
@@ -126,7 +127,7 @@ public final class AgentRoutes {
     private static String address(MemberView member) {
         return member.peerUrls().isEmpty()
                 ? "127.0.0.1:0"
-                : URI.create(member.peerUrls().getFirst()).getAuthority();
+                : URI.create(Addresses.peerUrls(member).getFirst()).getAuthority();
     }
 
     private static ObjectNode member(ApiCall call, MemberView member, boolean isAlive) {

@@ -5,6 +5,7 @@ import io.althing.feature.registry.state.RegistryView;
 import io.althing.format.json.JsonTrees;
 import io.althing.node.Member;
 import io.althing.node.Member.MemberView;
+import io.althing.platform.address.Addresses;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiRoute;
 import java.net.URI;
@@ -55,6 +56,6 @@ public final class StatusRoutes {
     static String address(MemberView member) {
         return member.peerUrls().isEmpty()
                 ? ""
-                : URI.create(member.peerUrls().getFirst()).getAuthority();
+                : URI.create(Addresses.peerUrls(member).getFirst()).getAuthority();
     }
 }

@@ -7,6 +7,8 @@ import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.openapi.OpenApiDocuments;
 import io.althing.feature.kubernetes.resource.Resource;
 import io.althing.node.Member;
+import io.althing.platform.address.AdvertisedPort;
+import io.althing.platform.endpoint.ServerAddress;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.platform.read.ReadQueue;
 import io.althing.protocol.kubernetes.http.KubernetesCall;
@@ -28,6 +30,7 @@ public final class DiscoveryRoutes {
 
     private record Schemas(List<Resource> resources, OpenApiDocuments documents) {}
 
+    private final AdvertisedPort port;
     private final Member member;
     private final ObjectApis apis;
     private final List<ResourceHandler> handlers;
@@ -39,7 +42,13 @@ public final class DiscoveryRoutes {
     ///     describe too
     /// @param queue the queue on which the OpenAPI documents are built
     public DiscoveryRoutes(
-            Member member, ObjectApis apis, List<ResourceHandler> handlers, List<Resource> unstored, ReadQueue queue) {
+            Member member,
+            AdvertisedPort port,
+            ObjectApis apis,
+            List<ResourceHandler> handlers,
+            List<Resource> unstored,
+            ReadQueue queue) {
+        this.port = port;
         this.member = member;
         this.apis = apis;
         this.handlers = handlers;
@@ -106,8 +115,9 @@ public final class DiscoveryRoutes {
             String type = format.mediaType() + ";g=" + format.group() + ";v=" + format.version() + ";as=" + format.as();
             call.respondCacheable(type, ObjectJson.bytes(documents.aggregated(format.apiVersion(), isCore)));
         } else if (isRoot) {
-            call.respond(
-                    200, format, isCore ? DiscoveryDocuments.coreVersions(call.header("Host")) : documents.groupList());
+            String address =
+                    port.own(call.route()).map(ServerAddress::authority).orElse("");
+            call.respond(200, format, isCore ? DiscoveryDocuments.coreVersions(address) : documents.groupList());
         } else {
             call.respond(
                     200,

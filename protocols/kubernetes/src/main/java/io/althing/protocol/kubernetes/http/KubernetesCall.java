@@ -9,6 +9,7 @@ import io.althing.feature.kubernetes.object.ApiStatusException;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.object.UserInfo;
 import io.althing.platform.endpoint.ClientConnection;
+import io.althing.platform.endpoint.ClientRoute;
 import io.althing.platform.endpoint.HttpExchange;
 import io.althing.platform.endpoint.HttpStream;
 import io.althing.platform.endpoint.UrlEncoding;
@@ -293,5 +294,9 @@ public final class KubernetesCall {
         if (stream != null) {
             stream.end();
         }
+    }
+
+    public ClientRoute route() {
+        return exchange.route();
     }
 }

@@ -5,9 +5,12 @@ import io.althing.feature.kubernetes.object.ApiStatusException;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.object.Timestamps;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.address.Addresses;
 import io.althing.platform.authentication.TokenCallers;
+import io.althing.platform.endpoint.ClientRoute;
 import io.althing.platform.endpoint.HttpRoute;
 import io.althing.platform.endpoint.OwnPorts;
+import io.althing.platform.endpoint.ServerAddress;
 import io.althing.platform.endpoint.UrlEncoding;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.protocol.kubernetes.http.StatusResponses;
@@ -15,7 +18,6 @@ import io.althing.store.auth.AccessToken;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
-import java.net.InetSocketAddress;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -33,9 +35,11 @@ public record KubeconfigRoute(ProtocolContext context, SignedTokens tokens) {
                 "POST", "/kubernetes/kubeconfig", RouteAccess.USER, TokenCallers::token, (exchange, caller) -> {
                     String uri = exchange.request().uri();
                     Map<String, List<String>> query = UrlEncoding.parameters(uri.substring(uri.indexOf('?') + 1));
+                    ClientRoute route = exchange.route();
                     context.blockingExecutor().execute(() -> {
                         try {
-                            exchange.respondJson(200, describe(caller, query).toString());
+                            exchange.respondJson(
+                                    200, describe(caller, query, route).toString());
                         } catch (RuntimeException e) {
                             ApiStatusException error = StatusResponses.of(e);
                             exchange.respond(error.code(), error.getMessage() + "\n");
@@ -44,17 +48,20 @@ public record KubeconfigRoute(ProtocolContext context, SignedTokens tokens) {
                 });
     }
 
-    private ObjectNode describe(Caller caller, Map<String, List<String>> query) {
+    private ObjectNode describe(Caller caller, Map<String, List<String>> query, ClientRoute route) {
         ObjectNode access = credentials(caller, query);
         OwnPorts ports = context.shared(OwnPorts.class, _ -> {
             throw new IllegalStateException("the server has not provided its ports");
         });
-        List<InetSocketAddress> addresses = ports.addresses("kubernetes");
-        if (addresses.isEmpty()) {
-            throw ApiStatusException.badRequest("--kubernetes-listen-urls of this member is empty");
-        }
+        ServerAddress address = Addresses.of(context)
+                .otherPort("kubernetes")
+                .own(route)
+                .orElseThrow(() -> ApiStatusException.badRequest("the Kubernetes port of this member is closed, or"
+                        + " listens only on loopback: change --listen or --kubernetes-listen-urls"));
         access.put("member", context.member().status().name())
-                .put("port", addresses.getFirst().getPort());
+                .put("host", address.urlHost())
+                .put("port", address.port())
+                .put("path", address.path());
         X509Certificate certificate = ports.certificates().join().getFirst();
         try {
             return access.put("certificate", certificate.getEncoded());

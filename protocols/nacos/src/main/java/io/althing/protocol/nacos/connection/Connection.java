@@ -4,6 +4,7 @@ import com.alibaba.nacos.api.remote.request.ClientDetectionRequest;
 import com.alibaba.nacos.api.remote.request.ServerRequest;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.platform.endpoint.CertificateUser;
+import io.althing.platform.endpoint.ClientRoute;
 import io.althing.protocol.nacos.wire.Messages;
 import io.althing.protocol.nacos.wire.Payload;
 import io.althing.store.data.Limit;
@@ -52,6 +53,9 @@ public final class Connection {
     /// The client's IP address as this member sees it; empty if there is none.
     volatile String host = "";
 
+    /// How the client has reached this member. The first call sets it.
+    volatile ClientRoute route = ClientRoute.ANY;
+
     @GuardedBy("this")
     private Description description = Description.NONE;
 
@@ -84,6 +88,10 @@ public final class Connection {
         this.id = id;
         this.certificateUser = certificateUser;
         this.timers = timers;
+    }
+
+    public ClientRoute route() {
+        return route;
     }
 
     String id() {

@@ -3,6 +3,7 @@ package io.althing.protocol.nacos.connection;
 import com.alibaba.nacos.api.remote.request.ConnectResetRequest;
 import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.endpoint.CertificateUser;
+import io.althing.platform.endpoint.ClientRoute;
 import io.grpc.Attributes;
 import io.grpc.Context;
 import io.grpc.Contexts;
@@ -69,6 +70,9 @@ public final class Connections extends ServerTransportFilter implements ServerIn
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         Connection connection = Objects.requireNonNull(call.getAttributes().get(ATTRIBUTE), "the filter sets it");
         connection.heard();
+        if (connection.route.equals(ClientRoute.ANY)) {
+            connection.route = ClientRoute.of(call);
+        }
         return Contexts.interceptCall(Context.current().withValue(CURRENT, connection), call, headers, next);
     }
 

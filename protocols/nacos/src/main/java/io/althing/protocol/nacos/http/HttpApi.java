@@ -1,6 +1,7 @@
 package io.althing.protocol.nacos.http;
 
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.address.Addresses;
 import io.althing.platform.authentication.AccessTokens;
 import io.althing.platform.authentication.TokenCallers;
 import io.althing.platform.concurrent.Background;
@@ -57,7 +58,7 @@ public final class HttpApi {
                         "/v1/auth/login",
                         "/v1/auth/users/login",
                         "/v3/auth/user/login"),
-                new ProbeCalls(context.member()).all().stream(),
+                new ProbeCalls(context.member(), Addresses.of(context).port("nacos")).all().stream(),
                 new ActuatorMetrics(context.member(), catalog, polls, naming, times, grpc).all().stream(),
                 new MonitorCalls(catalog, naming).all().stream(),
                 new FileCalls(configs, polls, lists, archives).all().stream(),
@@ -80,7 +81,7 @@ public final class HttpApi {
         var disconnected = new CompletableFuture<Void>();
         exchange.onDisconnect(() -> disconnected.complete(null));
         try {
-            NacosHttpRequest call = NacosHttpRequest.of(exchange.request(), exchange.client());
+            NacosHttpRequest call = NacosHttpRequest.of(exchange.request(), exchange.client(), exchange.route());
             if (router.find(call.method(), call.path()) instanceof HttpRouter.Found<NacosRoute> match) {
                 route.set(match.route());
                 answer = caller(match.route(), call).thenCompose(caller -> {

@@ -3,6 +3,7 @@ package io.althing.protocol.nacos.http;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.platform.authentication.TokenCallers;
 import io.althing.platform.endpoint.ClientConnection;
+import io.althing.platform.endpoint.ClientRoute;
 import io.althing.platform.endpoint.UrlEncoding;
 import io.althing.platform.expansion.Expansion;
 import io.althing.protocol.nacos.config.NacosConfigs;
@@ -37,9 +38,10 @@ record NacosHttpRequest(
         Map<String, List<String>> parameters,
         HttpHeaders headers,
         Bytes upload,
-        ClientConnection client) {
+        ClientConnection client,
+        ClientRoute route) {
     /// @throws IllegalArgumentException if the URL or the form is not valid
-    static NacosHttpRequest of(FullHttpRequest request, ClientConnection client) {
+    static NacosHttpRequest of(FullHttpRequest request, ClientConnection client, ClientRoute route) {
         var url = new QueryStringDecoder(request.uri());
         var parameters = new HashMap<>(UrlEncoding.parameters(url.rawQuery()));
         String type = request.headers().get(HttpHeaderNames.CONTENT_TYPE, "");
@@ -63,7 +65,8 @@ record NacosHttpRequest(
                 parameters,
                 request.headers().copy(),
                 upload,
-                client);
+                client,
+                route);
     }
 
     private static String text(byte[] value) {

@@ -2,7 +2,8 @@ package io.althing.protocol.nacos.http;
 
 import io.althing.node.ClusterHealth;
 import io.althing.node.Member;
-import java.net.URI;
+import io.althing.platform.address.AdvertisedPort;
+import io.althing.platform.endpoint.ServerAddress;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -12,7 +13,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /// Handles the health endpoints, which probes, load balancers and clients call to check a member.
-record ProbeCalls(Member member) {
+record ProbeCalls(Member member, AdvertisedPort port) {
     /// A member in the list of nodes. The field names are those of Nacos' API.
     private record Node(String ip, int port, String address, String state, Map<String, String> extendInfo) {}
 
@@ -44,27 +45,23 @@ record ProbeCalls(Member member) {
                         "/v3/admin/ns/ops/metrics")));
     }
 
-    /// Lists the members. They do not know each other's ports for Nacos, so all are listed with the
-    /// port that the request has used.
+    /// Lists the members, with the addresses at which this client reaches them.
     private CompletableFuture<NacosHttpResponse> nodes(NacosHttpRequest call) {
         String state = call.parameter("state").toUpperCase(Locale.ROOT);
         if (!state.matches("|STARTING|UP|SUSPICIOUS|DOWN|ISOLATION")) {
             throw new IllegalArgumentException("the parameter state must be a state of a node, such as UP or DOWN");
         }
-        int port = URI.create("http://" + call.header("Host")).getPort();
         var health = new CompletableFuture<ClusterHealth>();
         member.health(health::complete);
         return health.thenApply(known -> call.respond(member.members().stream()
-                .map(each -> node(each, port < 0 ? 80 : port, known.isAlive(each.id())))
+                .flatMap(each ->
+                        port.anyOf(each, call.route()).map(at -> node(each, at, known.isAlive(each.id()))).stream())
                 .filter(node -> node.state.startsWith(state) && node.address.startsWith(call.parameter("address")))
                 .toList()));
     }
 
-    private static Node node(Member.MemberView member, int port, boolean isUp) {
-        // A member that has never started has no client URL yet.
-        String url = (member.clientUrls().isEmpty() ? member.peerUrls() : member.clientUrls()).getFirst();
-        String host = URI.create(url).getHost();
-        return new Node(host, port, host + ":" + port, isUp ? "UP" : "DOWN", Map.of("name", member.name()));
+    private static Node node(Member.MemberView member, ServerAddress at, boolean isUp) {
+        return new Node(at.urlHost(), at.port(), at.authority(), isUp ? "UP" : "DOWN", Map.of("name", member.name()));
     }
 
     private static NacosHttpResponse ok(NacosHttpRequest call) {

@@ -36,7 +36,12 @@ record ServiceCalls(Naming naming) {
 
     private CompletableFuture<NacosHttpResponse> instances(NacosHttpRequest call, Caller caller) {
         ServiceId service = call.service();
-        return naming.instances(caller, service, call.parameter("clusters", "clusterName"), call.isSet("healthyOnly"))
+        return naming.instances(
+                        caller,
+                        call.route(),
+                        service,
+                        call.parameter("clusters", "clusterName"),
+                        call.isSet("healthyOnly"))
                 .thenApply(info -> {
                     // Over HTTP, Nacos prefixes the name with the group.
                     info.setName(service.groupedName());

@@ -13,8 +13,8 @@ import io.althing.feature.registry.state.model.Health;
 import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.feature.registry.state.model.InstanceState;
 import io.althing.feature.registry.state.model.ServiceInstance;
+import io.althing.platform.endpoint.ServerAddress;
 import io.netty.util.NetUtil;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -183,10 +183,10 @@ final class Instances {
     /// provides.
     ///
     /// @param cluster the Nacos cluster to report; empty for the default cluster
-    static Instance own(ServiceId service, InetSocketAddress address, String cluster) {
+    static Instance own(ServiceId service, ServerAddress address, String cluster) {
         var instance = new Instance();
-        instance.setIp(address.getHostString());
-        instance.setPort(address.getPort());
+        instance.setIp(address.host());
+        instance.setPort(address.port());
         instance.setClusterName(cluster.isEmpty() ? Constants.DEFAULT_CLUSTER_NAME : cluster);
         instance.setServiceName(service.groupedName());
         return instance;

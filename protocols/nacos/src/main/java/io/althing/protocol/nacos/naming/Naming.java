@@ -13,6 +13,7 @@ import io.althing.feature.registry.state.model.InstanceState;
 import io.althing.feature.registry.state.model.ServiceInstance;
 import io.althing.node.Member;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.endpoint.ClientRoute;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.Outcomes;
 import io.althing.platform.read.ReadPermission;
@@ -58,8 +59,8 @@ public final class Naming {
     ///
     /// @param clusters comma-separated cluster names; empty for all clusters
     public CompletableFuture<ServiceInfo> instances(
-            Caller caller, ServiceId service, String clusters, boolean isHealthyOnly) {
-        return reader.instances(caller, service, clusters, isHealthyOnly);
+            Caller caller, ClientRoute route, ServiceId service, String clusters, boolean isHealthyOnly) {
+        return reader.instances(caller, route, service, clusters, isHealthyOnly);
     }
 
     public CompletableFuture<List<Instance>> allInstances(Caller caller, ServiceId service) {

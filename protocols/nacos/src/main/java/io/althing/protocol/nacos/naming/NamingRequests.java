@@ -147,7 +147,8 @@ public final class NamingRequests implements AutoCloseable {
     private CompletableFuture<QueryServiceResponse> query(Call<ServiceQueryRequest> call) {
         ServiceQueryRequest request = call.request();
         String clusters = Objects.requireNonNullElse(request.getCluster(), "");
-        return reader.instances(call.caller(), service(request), clusters, request.isHealthyOnly())
+        return reader.instances(
+                        call.caller(), call.connection().route(), service(request), clusters, request.isHealthyOnly())
                 .thenApply(QueryServiceResponse::buildSuccessResponse);
     }
 
@@ -178,16 +179,17 @@ public final class NamingRequests implements AutoCloseable {
         if (!request.isSubscribe()) {
             remove.run();
         }
-        return reader.instances(call.caller(), service, clusters, false).thenApply(instances -> {
-            if (request.isSubscribe()) {
-                subscriptions.add(
-                        call,
-                        key,
-                        service.registryName() + clusters,
-                        () -> reader.follow(call, service, clusters, context.watchExecutor(), remove));
-            }
-            return new SubscribeServiceResponse(ResponseCode.SUCCESS.getCode(), "success", instances);
-        });
+        return reader.instances(call.caller(), call.connection().route(), service, clusters, false)
+                .thenApply(instances -> {
+                    if (request.isSubscribe()) {
+                        subscriptions.add(
+                                call,
+                                key,
+                                service.registryName() + clusters,
+                                () -> reader.follow(call, service, clusters, context.watchExecutor(), remove));
+                    }
+                    return new SubscribeServiceResponse(ResponseCode.SUCCESS.getCode(), "success", instances);
+                });
     }
 
     @Override

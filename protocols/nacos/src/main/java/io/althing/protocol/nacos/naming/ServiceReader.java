@@ -9,6 +9,7 @@ import io.althing.feature.registry.state.RegistryModule;
 import io.althing.feature.registry.state.RegistryRequest;
 import io.althing.feature.registry.state.RegistryView;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.endpoint.ClientRoute;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.read.ChangeFeed;
 import io.althing.platform.read.Consistency;
@@ -20,7 +21,6 @@ import io.althing.protocol.nacos.connection.Connection;
 import io.althing.protocol.nacos.connection.RequestHandler.Call;
 import io.althing.store.auth.Caller;
 import io.althing.store.module.KeyspaceView;
-import java.net.InetSocketAddress;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,8 +61,9 @@ final class ServiceReader {
     /// Returns the enabled instances of a service.
     ///
     /// @param clusters comma-separated cluster names; empty for all clusters
-    CompletableFuture<ServiceInfo> instances(Caller caller, ServiceId service, String clusters, boolean isHealthyOnly) {
-        return latest(caller, permission(service), registry -> read(registry, service, clusters, isHealthyOnly));
+    CompletableFuture<ServiceInfo> instances(
+            Caller caller, ClientRoute route, ServiceId service, String clusters, boolean isHealthyOnly) {
+        return latest(caller, permission(service), registry -> read(registry, route, service, clusters, isHealthyOnly));
     }
 
     /// Pushes the instances of a service to the client now and whenever they change. The first push
@@ -74,7 +75,8 @@ final class ServiceReader {
         // The callbacks must not refer to the call, because no pool counts its request after the response.
         Connection connection = call.connection();
         var notifier = new ChangeNotifier(connection, executor, () -> {
-            ServiceInfo info = access.readNow(keys -> read(new RegistryView(keys), service, clusters, false));
+            ServiceInfo info =
+                    access.readNow(keys -> read(new RegistryView(keys), connection.route(), service, clusters, false));
             var request = NotifySubscriberRequest.buildNotifySubscriberRequest(info);
             request.setNamespace(service.namespace());
             request.setGroupName(service.group());
@@ -95,21 +97,28 @@ final class ServiceReader {
                         executor.execute(connection::reset);
                     }
                 });
+        subscription.whenEnded(own.onChange(service.name(), notifier::changed));
         notifier.changed();
         return subscription;
     }
 
-    private ServiceInfo read(RegistryView registry, ServiceId service, String clusters, boolean isHealthyOnly) {
+    private ServiceInfo read(
+            RegistryView registry, ClientRoute route, ServiceId service, String clusters, boolean isHealthyOnly) {
         // Take the timestamp before the read, because clients ignore a list that is older than the list they have.
         long now = clock.millis();
         Set<String> wanted = clusters.isBlank() ? Set.of() : Set.copyOf(List.of(clusters.split(",", -1)));
         List<Instance> hosts = new ArrayList<>();
         var all = registry.instances(service.registryName());
-        if (all.isEmpty() && own.address(service.name()) instanceof InetSocketAddress address) {
-            hosts.add(Instances.own(service, address, clusters.split(",", -1)[0]));
+        if (all.isEmpty()) {
+            own.addresses(service.name(), route)
+                    .forEach(address -> hosts.add(Instances.own(service, address, clusters.split(",", -1)[0])));
         }
         for (var registered : all) {
             Instance instance = Instances.found(service, registered.value());
+            own.forClient(registered.value().definition(), route).ifPresent(address -> {
+                instance.setIp(address.host());
+                instance.setPort(address.port());
+            });
             if (instance.isEnabled()
                     && (instance.isHealthy() || !isHealthyOnly)
                     && (wanted.isEmpty() || wanted.contains(instance.getClusterName()))) {

@@ -28,6 +28,7 @@ import io.althing.platform.ProtocolContext;
 import io.althing.platform.SoloMember;
 import io.althing.platform.TestOptions;
 import io.althing.platform.endpoint.CertificateUser;
+import io.althing.platform.endpoint.ClientRoute;
 import io.althing.protocol.nacos.config.ConfigRequests;
 import io.althing.protocol.nacos.config.NacosConfigs;
 import io.althing.protocol.nacos.config.Publication;
@@ -109,7 +110,7 @@ class RequestsTest {
 
     private List<Instance> instances() throws Exception {
         return await(new Naming(context, InstantSource.system())
-                        .instances(ROOT, ServiceId.of("", "", "web"), "", false))
+                        .instances(ROOT, ClientRoute.ANY, ServiceId.of("", "", "web"), "", false))
                 .getHosts();
     }
 
@@ -321,7 +322,12 @@ class RequestsTest {
             }
         }
         assertThat(await(new Naming(context, InstantSource.system())
-                                .instances(ROOT, ServiceId.of("", "", "web" + Subscriptions.MAX), "", false))
+                                .instances(
+                                        ROOT,
+                                        ClientRoute.ANY,
+                                        ServiceId.of("", "", "web" + Subscriptions.MAX),
+                                        "",
+                                        false))
                         .getHosts())
                 .hasSize(1);
     }

@@ -235,14 +235,14 @@ final class ChannelSubscriptions implements ChannelHub.Receiver {
             allQueued.release(owner);
             boolean isWanted = revision > revisions.getOrDefault(interest, Long.MAX_VALUE);
             if (isWanted && (revision == Long.MAX_VALUE || mayRead(message.channel()))) {
+                Bytes payload = revision == Long.MAX_VALUE && message.channel().equals(SentinelView.SWITCH_CHANNEL)
+                        ? session.environment.sentinel.switchMessage(message.payload(), connection.route())
+                        : message.payload();
                 connection.push(
                         interest.isPattern()
                                 ? List.of(
-                                        text("pmessage"),
-                                        bulk(interest.name()),
-                                        bulk(message.channel()),
-                                        bulk(message.payload()))
-                                : List.of(text("message"), bulk(message.channel()), bulk(message.payload())));
+                                        text("pmessage"), bulk(interest.name()), bulk(message.channel()), bulk(payload))
+                                : List.of(text("message"), bulk(message.channel()), bulk(payload)));
             } else if (isWanted && !isAllowed(interest)) {
                 disconnect();
             }

@@ -6,6 +6,7 @@ import io.althing.feature.redis.state.reply.RedisReply;
 import io.althing.node.transport.Channels;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.ClientConnection;
+import io.althing.platform.endpoint.ClientRoute;
 import io.althing.platform.endpoint.ScopeHandler;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.scope.WorkScope;
@@ -102,9 +103,6 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
         channel.pipeline().addLast(new LingeringClose(environment));
         if (channel.isOpen()) {
             environment.connections.add(this);
-        }
-        if (channel.localAddress() instanceof InetSocketAddress address) {
-            environment.sentinel.connectedAt(address.getPort());
         }
         context.fireChannelActive();
     }
@@ -345,5 +343,9 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
         return channel.remoteAddress() instanceof InetSocketAddress address
                 ? address.getHostString() + ":" + address.getPort()
                 : "";
+    }
+
+    ClientRoute route() {
+        return ClientRoute.of(channel);
     }
 }

@@ -4,13 +4,14 @@ import io.althing.feature.redis.state.RedisModule;
 import io.althing.feature.redis.state.RedisOperation;
 import io.althing.feature.redis.state.command.RedisCommands;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.address.Addresses;
 import io.althing.platform.authentication.ClientAuthentication;
 import io.althing.platform.authentication.PasswordLogins;
+import io.althing.platform.endpoint.ServerAddress;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.platform.read.StateAccess;
 import io.althing.protocol.redis.channel.ChannelHub;
-import io.althing.protocol.redis.sentinel.RedisAddress;
 import io.althing.protocol.redis.sentinel.SentinelView;
 import io.althing.store.share.FairSlots;
 import java.util.List;
@@ -55,14 +56,18 @@ public final class RedisEnvironment implements AutoCloseable {
     /// field.
     private boolean wasCutOff;
 
-    public RedisEnvironment(ProtocolContext context, List<String> masterNames, List<RedisAddress> advertised) {
+    public RedisEnvironment(ProtocolContext context, List<String> masterNames, Map<String, ServerAddress> listed) {
         this.context = context;
         this.state = context.access(RedisModule.MACHINE);
         this.authentication = context.authentication("redis");
         this.logins = new PasswordLogins(context.member(), authentication);
         this.hub = new ChannelHub(context);
         this.listWaiters = new ListWaiters(context);
-        this.sentinel = new SentinelView(context.member(), hub, masterNames, advertised);
+        this.sentinel = new SentinelView(
+                context.member(),
+                hub,
+                masterNames,
+                Addresses.of(context).port("redis").withList(listed));
         this.endRevocations = context.revocations().onChange(() -> connections.forEach(RedisConnection::checkRights));
         this.timer = context.timers()
                 .scheduleWithFixedDelay(

@@ -298,7 +298,7 @@ final class RedisSession {
             case CONFIG -> new Known(ServerCommands.config(words));
             case ROLE -> new Known(server.role());
             case WAIT -> new Known(server.replicas(words));
-            case SENTINEL -> new Known(environment.sentinel.respond(words));
+            case SENTINEL -> new Known(environment.sentinel.respond(words, connection.route()));
         };
     }
 

@@ -10,14 +10,18 @@ import io.althing.feature.redis.state.data.CommandException;
 import io.althing.feature.redis.state.data.RedisTables;
 import io.althing.feature.redis.state.reply.RedisReply;
 import io.althing.node.Member;
+import io.althing.platform.address.AdvertisedPort;
+import io.althing.platform.endpoint.ClientRoute;
+import io.althing.platform.endpoint.ServerAddress;
 import io.althing.protocol.redis.channel.ChannelHub;
 import io.althing.store.data.Bytes;
-import java.net.URI;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Objects;
-import java.util.function.Predicate;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Presents the cluster as a Redis deployment with Sentinels. Each member is a Sentinel, the leader
 /// is the master, and there are no replicas. Any member could serve as the master, but clients
@@ -28,21 +32,17 @@ public final class SentinelView {
     private final Member member;
     private final ChannelHub hub;
     private final List<String> masterNames;
-    private final List<RedisAddress> advertised;
+    private final AdvertisedPort port;
 
-    /// The port on which clients connect to this member. If no addresses are advertised, the other
-    /// members are assumed to use it too.
-    private volatile int ownPort;
+    /// The id of the last known master, or 0 if none was known yet. Written only while holding the
+    /// lock on `this`.
+    private volatile long master;
 
-    /// The last known master, or null if none was known yet. Written only while holding the lock on
-    /// `this`.
-    private volatile @Nullable RedisAddress master;
-
-    public SentinelView(Member member, ChannelHub hub, List<String> masterNames, List<RedisAddress> advertised) {
+    public SentinelView(Member member, ChannelHub hub, List<String> masterNames, AdvertisedPort port) {
         this.member = member;
         this.hub = hub;
         this.masterNames = masterNames;
-        this.advertised = advertised;
+        this.port = port;
     }
 
     /// Returns whether this is one of the channels on which Sentinels announce failovers. Clients
@@ -50,11 +50,6 @@ public final class SentinelView {
     public static boolean isNewsChannel(Bytes channel) {
         return List.of("+switch-master", "+replica-reconf-done", "+slave-reconf-done")
                 .contains(channel.toString());
-    }
-
-    /// Records the local port on which a client has connected.
-    public void connectedAt(int port) {
-        ownPort = port;
     }
 
     /// Returns whether this member has had no contact with a leader for three election timeouts.
@@ -65,58 +60,74 @@ public final class SentinelView {
     /// Determines the current master, and notifies the subscribers if it has changed.
     public void update() {
         long leader = member.status().leaderId();
-        if (leader == 0 || ownPort == 0) {
+        if (leader == 0 || leader == master) {
             return;
         }
-        RedisAddress address = first(id -> id == leader);
-        if (address != null) {
-            switchTo(address);
-        } else if (!advertised.isEmpty()) {
-            // The leader has no advertised address for this protocol, so name the first live member that has one.
+        if (first(id -> id == leader) != 0) {
+            switchTo(leader);
+        } else {
+            // The leader does not serve this protocol, so name the first live member that does.
             member.health(health -> {
-                if (health.leaderId() != 0 && first(health::isAlive) instanceof RedisAddress alive) {
+                long alive = first(health::isAlive);
+                if (health.leaderId() == member.status().leaderId() && alive != 0 && master != health.leaderId()) {
                     switchTo(alive);
                 }
             });
         }
     }
 
-    private @Nullable RedisAddress first(Predicate<Long> isWanted) {
+    /// Returns the id of the first wanted member that has an address, or 0.
+    private long first(LongPredicate isWanted) {
         return member.members().stream()
                 .filter(each -> isWanted.test(each.id()))
-                .flatMap(this::addressOf)
+                .filter(each -> port.of(each, ClientRoute.ANY).isPresent())
+                .mapToLong(Member.MemberView::id)
                 .findFirst()
-                .orElse(null);
+                .orElse(0);
     }
 
-    private Stream<RedisAddress> addressOf(Member.MemberView view) {
-        return advertised.isEmpty()
-                ? view.clientUrls().stream()
-                        .map(url -> URI.create(url).getHost())
-                        .filter(Objects::nonNull)
-                        .limit(1)
-                        .map(host -> new RedisAddress(view.name(), host.replaceAll("[\\[\\]]", ""), ownPort))
-                : advertised.stream().filter(each -> each.member().equals(view.name()));
-    }
-
-    private synchronized void switchTo(RedisAddress next) {
-        RedisAddress old = master;
+    /// Notifies the subscribers. The payload has the ids of both members, because each subscriber
+    /// can need other addresses: see [#switchMessage].
+    private synchronized void switchTo(long next) {
+        long old = master;
         master = next;
-        if (old != null && !old.member().equals(next.member())) {
+        if (old != 0 && old != next) {
             for (String name : masterNames) {
-                String news = name + " " + old.host() + " " + old.port() + " " + next.host() + " " + next.port();
+                String news = name + " " + old + " " + next;
                 hub.deliver(new RedisTables.Published(SWITCH_CHANNEL, Bytes.utf8(news)), Long.MAX_VALUE);
             }
         }
     }
 
+    /// Converts the payload of this member's own notification into the message for one subscriber.
+    public Bytes switchMessage(Bytes payload, ClientRoute route) {
+        String[] parts = payload.toString().split(" ", -1);
+        return Bytes.utf8(Stream.of(parts[1], parts[2])
+                .flatMap(id -> addressOf(Long.parseLong(id), route).stream())
+                .map(address -> " " + address.host() + " " + address.port())
+                .collect(Collectors.joining("", parts[0], "")));
+    }
+
+    /// Returns the address of the master for a client. Every member can serve as the master, so a
+    /// client that cannot reach the leader gets this member.
+    private Optional<ServerAddress> addressOf(long id, ClientRoute route) {
+        return member.members().stream()
+                .filter(each -> each.id() == id)
+                .flatMap(each -> port.of(each, route).stream())
+                .findFirst()
+                .or(() -> port.own(route));
+    }
+
     /// Executes `SENTINEL`.
-    public RedisReply respond(RedisWords words) {
+    public RedisReply respond(RedisWords words, ClientRoute route) {
         update();
-        RedisAddress known = master;
-        if (known == null || isCutOff()) {
+        if (member.status().leaderId() == 0 && master == 0 || isCutOff()) {
             throw new CommandException("TRYAGAIN this member knows no leader: ask another one");
         }
+        ServerAddress known = addressOf(master, route)
+                .orElseThrow(() -> new CommandException(
+                        "ERR this member knows no address at which this client can reach it: set --advertise"));
+        Map<ServerAddress, String> others = others(route);
         return switch (words.option(1)) {
             case "get-master-addr-by-name", "get-primary-addr-by-name" -> {
                 words.requireForSubcommand(3);
@@ -124,23 +135,32 @@ public final class SentinelView {
                         ? array(text(known.host()), text(Integer.toString(known.port())))
                         : NULL_ARRAY;
             }
-            case "masters", "primaries" -> array(masterNames.stream().map(name -> describe(name, known, "master")));
-            case "master", "primary" -> describe(masterName(words), known, "master");
+            case "masters", "primaries" ->
+                array(masterNames.stream().map(name -> describe(name, known, "master", others.size())));
+            case "master", "primary" -> describe(masterName(words), known, "master", others.size());
             case "replicas", "slaves" -> {
                 masterName(words);
                 yield array();
             }
             case "sentinels" -> {
                 masterName(words);
-                yield array(others().map(each -> describe(each.member(), each, "sentinel")));
+                yield array(others.entrySet().stream()
+                        .map(each -> describe(each.getValue(), each.getKey(), "sentinel", others.size())));
             }
             default -> throw words.unknownSubcommand("GET-MASTER-ADDR-BY-NAME, MASTER(S), REPLICAS and SENTINELS");
         };
     }
 
-    private Stream<RedisAddress> others() {
+    /// Returns the names of the other members by their addresses. Members behind the same load
+    /// balancer as this one are left out.
+    private Map<ServerAddress, String> others(ClientRoute route) {
         long self = member.status().memberId();
-        return member.members().stream().filter(each -> each.id() != self).flatMap(this::addressOf);
+        var all = new LinkedHashMap<ServerAddress, String>();
+        member.members().stream()
+                .filter(each -> each.id() != self)
+                .forEach(each -> port.of(each, route).ifPresent(address -> all.putIfAbsent(address, each.name())));
+        port.own(route).ifPresent(all::remove);
+        return all;
     }
 
     private String masterName(RedisWords words) {
@@ -151,7 +171,7 @@ public final class SentinelView {
         return words.text(2);
     }
 
-    private RedisReply describe(String name, RedisAddress address, String flags) {
+    private RedisReply describe(String name, ServerAddress address, String flags, int otherSentinels) {
         long voters =
                 member.members().stream().filter(each -> !each.isLearner()).count();
         return map(Stream.of(
@@ -161,7 +181,7 @@ public final class SentinelView {
                         List.of("flags", flags),
                         List.of("role-reported", flags),
                         List.of("num-slaves", 0),
-                        List.of("num-other-sentinels", others().count()),
+                        List.of("num-other-sentinels", otherSentinels),
                         List.of("quorum", voters / 2 + 1))
                 .flatMap(List::stream)
                 .map(each -> text(each.toString())));

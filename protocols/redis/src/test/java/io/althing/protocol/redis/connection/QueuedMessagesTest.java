@@ -14,6 +14,7 @@ import io.althing.store.auth.Caller;
 import io.althing.store.data.Bytes;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class QueuedMessagesTest {
@@ -21,7 +22,7 @@ class QueuedMessagesTest {
     @Test
     void onlyTheTeamWhoseMessagesFillTheQueueLosesASubscriber() {
         try (var server = new SoloServer();
-                var environment = new RedisEnvironment(server.context, List.of(), List.of())) {
+                var environment = new RedisEnvironment(server.context, List.of(), Map.of())) {
             CompetingTeams.addTo(server.member);
 
             EmbeddedChannel shop = queue(environment, CompetingTeams.SHOP, ChannelSubscriptions.ALL_QUEUED_MAX);

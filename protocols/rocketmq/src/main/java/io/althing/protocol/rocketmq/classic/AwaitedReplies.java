@@ -114,7 +114,7 @@ final class AwaitedReplies {
         Stream.of("producerGroup", "topic", "defaultTopic").forEach(name -> fields.put(name, topic));
         fields.put("flag", Integer.toString(ClassicMessages.flag(reply.message())));
         fields.put("bornHost", hostAndPort(BornAddress.of(reply.message())));
-        fields.put("storeHost", hostAndPort(connection.localAddress()));
+        fields.put("storeHost", hostAndPort(connection.storeHost()));
         fields.put("bornTimestamp", Long.toString(reply.message().bornMillis()));
         fields.put("storeTimestamp", Long.toString(reply.storedMillis()));
         fields.put(

@@ -3,9 +3,14 @@ package io.althing.protocol.rocketmq.classic;
 import io.althing.node.ClusterHealth;
 import io.althing.node.Member;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.address.Addresses;
+import io.althing.platform.address.AdvertisedPort;
+import io.althing.platform.endpoint.ClientRoute;
+import io.althing.platform.endpoint.ServerAddress;
+import io.althing.platform.error.ErrorKind;
 import io.netty.util.NetUtil;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +19,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
-import java.util.stream.Stream;
 
 /// Finds the addresses at which classic clients reach the members. Thread-safe.
 public final class BrokerAddresses {
@@ -29,39 +33,41 @@ public final class BrokerAddresses {
 
     private final ProtocolContext context;
     private final Member member;
-    private final String ownAddress;
-    private final Map<String, String> advertised;
+    private final AdvertisedPort port;
 
     /// When this member last returned a route without a member that was down.
     private volatile long substitutedMillis;
 
-    /// @param ownAddress the `host:port` of this member or of a load balancer; empty if it is not
-    ///     configured
-    /// @param advertised the `host:port` of each member, by member name; empty if it is not
-    ///     configured
-    public BrokerAddresses(ProtocolContext context, String ownAddress, Map<String, String> advertised) {
+    /// @param listed the value of `--rocketmq-advertised-addresses`
+    public BrokerAddresses(ProtocolContext context, Map<String, ServerAddress> listed) {
         this.context = context;
         this.member = context.member();
-        this.ownAddress = ownAddress;
-        this.advertised = Map.copyOf(advertised);
+        this.port = Addresses.of(context).port("rocketmq-classic").withList(listed);
     }
 
     /// Returns the `host:port` at which a client reaches this member.
-    ///
-    /// @param local the address that the client has connected to, which is used if no address is
-    ///     configured
-    String own(InetSocketAddress local) {
-        return ownAddress.isEmpty()
-                ? advertised.getOrDefault(member.status().name(), NetUtil.toSocketAddressString(local))
-                : ownAddress;
+    String own(ClientRoute route) {
+        return port.own(route)
+                .orElseThrow(() -> ErrorKind.FAILED_PRECONDITION.because(
+                        "this member knows no address at which this client can reach it: set --advertise"))
+                .authority();
+    }
+
+    /// Returns the address that messages and their ids name as the host that stores them. Clients
+    /// connect there to look up a message by its id. The format has no room for a host name.
+    InetSocketAddress storeHost(ClientRoute route) {
+        ServerAddress own = port.own(route).orElse(null);
+        return own != null && NetUtil.createInetAddressFromIpAddressString(own.host()) instanceof InetAddress host
+                ? new InetSocketAddress(host, own.port())
+                : Objects.requireNonNull(route.local(), "a TCP connection has a local address");
     }
 
     /// Returns one address for each member, beginning with this member. A member that is down,
     /// warms up or stops is replaced by the next one. The length of the list therefore stays the
     /// same, and so does the queue that a producer computes from a key.
-    CompletableFuture<List<String>> all(InetSocketAddress local) {
-        String own = own(local);
-        List<Peer> peers = peers(local.getPort());
+    CompletableFuture<List<String>> all(ClientRoute route) {
+        String own = own(route);
+        List<Peer> peers = peers(route);
         if (peers.isEmpty()) {
             return CompletableFuture.completedFuture(List.of(own));
         }
@@ -74,10 +80,9 @@ public final class BrokerAddresses {
     /// A member that has recently left another member out of a route answers too, because its
     /// clients may still use that route. They can then see a message twice, but they do not miss
     /// it.
-    CompletableFuture<Boolean> answersSearches(InetSocketAddress local) {
+    CompletableFuture<Boolean> answersSearches(ClientRoute route) {
         long self = member.status().memberId();
-        var lower =
-                peers(local.getPort()).stream().filter(peer -> peer.id() < self).toList();
+        var lower = peers(route).stream().filter(peer -> peer.id() < self).toList();
         if (lower.isEmpty() || member.clusterClock().millis() - substitutedMillis < ROUTE_USE_MILLIS) {
             return CompletableFuture.completedFuture(true);
         }
@@ -110,31 +115,16 @@ public final class BrokerAddresses {
     }
 
     /// Returns the other voting members, or an empty list if their addresses are not known.
-    private List<Peer> peers(int port) {
-        if (advertised.isEmpty() && !ownAddress.isEmpty()) {
-            // Only this member's public address is configured, which suggests NAT or a load balancer. Clients then
-            // cannot reach the other members at the hosts of their client URLs.
-            return List.of();
-        }
+    private List<Peer> peers(ClientRoute route) {
         List<Peer> all = member.members().stream()
                 .filter(each -> !each.isLearner())
-                .flatMap(each -> addressOf(each, port).map(address -> new Peer(each.id(), address)))
+                .flatMap(each -> port.of(each, route).map(address -> new Peer(each.id(), address.authority())).stream())
                 .toList();
         if (Set.copyOf(all.stream().map(Peer::address).toList()).size() < all.size()) {
-            // Some members share a host, so they must listen on different ports, which are not known here.
+            // Several members have one address, which must be that of a load balancer.
             return List.of();
         }
         long self = member.status().memberId();
         return all.stream().filter(each -> each.id() != self).toList();
-    }
-
-    private Stream<String> addressOf(Member.MemberView view, int port) {
-        return advertised.isEmpty()
-                ? view.clientUrls().stream()
-                        .map(url -> URI.create(url).getHost())
-                        .filter(Objects::nonNull)
-                        .limit(1)
-                        .map(host -> host + ":" + port)
-                : Stream.ofNullable(advertised.get(view.name()));
     }
 }

@@ -34,6 +34,7 @@ public final class ClassicBroker {
     private static final int IDLE_SECONDS_MAX = 120;
 
     final ProtocolContext context;
+    final BrokerAddresses addresses;
     final ClassicAuthenticator authenticator;
     final Set<ClassicConnection> connections = ConcurrentHashMap.newKeySet();
 
@@ -49,6 +50,7 @@ public final class ClassicBroker {
     private final MqadminGroups groupCommands;
 
     public ClassicBroker(ProtocolContext context, boolean createsTopics, BrokerAddresses addresses) {
+        this.addresses = addresses;
         var access = MessagingAccess.of(context);
         this.context = context;
         this.authenticator = new ClassicAuthenticator(context);

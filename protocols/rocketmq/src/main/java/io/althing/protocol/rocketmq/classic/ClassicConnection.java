@@ -7,6 +7,7 @@ import io.althing.node.WriteSource;
 import io.althing.node.transport.Channels;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.ClientConnection;
+import io.althing.platform.endpoint.ClientRoute;
 import io.althing.platform.endpoint.ScopeHandler;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestErrors;
@@ -82,6 +83,7 @@ final class ClassicConnection extends SimpleChannelInboundHandler<RemotingFrame>
     private final AtomicLong waitingBytes = new AtomicLong();
 
     private volatile boolean dropsRequests;
+    private volatile @Nullable InetSocketAddress storeHost;
 
     /// The number of requests without a response. Accessed only on the event loop.
     private int open;
@@ -113,8 +115,18 @@ final class ClassicConnection extends SimpleChannelInboundHandler<RemotingFrame>
         });
     }
 
-    InetSocketAddress localAddress() {
-        return (InetSocketAddress) channel.localAddress();
+    ClientRoute route() {
+        return ClientRoute.of(channel);
+    }
+
+    /// Returns the address that messages name as the host that stores them.
+    InetSocketAddress storeHost() {
+        InetSocketAddress known = storeHost;
+        if (known == null) {
+            known = broker.addresses.storeHost(route());
+            storeHost = known;
+        }
+        return known;
     }
 
     @Override

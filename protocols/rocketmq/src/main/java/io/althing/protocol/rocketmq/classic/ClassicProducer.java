@@ -84,7 +84,7 @@ record ClassicProducer(String group, Caller caller, ClassicConnection connection
                 prepared.topic(),
                 new StoredMessage(new Position(0, 0), message.bornMillis(), message),
                 number,
-                connection.localAddress(),
+                connection.storeHost(),
                 Map.ofEntries(
                         Map.entry(ClassicProperties.PRODUCER_GROUP, group),
                         Map.entry(ClassicProperties.IS_TRANSACTIONAL, "true"),
@@ -98,7 +98,7 @@ record ClassicProducer(String group, Caller caller, ClassicConnection connection
                         "tranStateTableOffset", "0",
                         "msgId", message.id(),
                         "transactionId", message.id(),
-                        "offsetMsgId", number.messageId(connection.localAddress())),
+                        "offsetMsgId", number.messageId(connection.storeHost())),
                 Bytes.wrap(ByteBufUtil.getBytes(body)));
     }
 }

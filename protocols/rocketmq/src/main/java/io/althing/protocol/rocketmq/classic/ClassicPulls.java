@@ -177,7 +177,7 @@ final class ClassicPulls {
                 if (filter.test(asFiltered(stored.message()))) {
                     var physical = PhysicalOffset.of(topic, stored.position());
                     ClassicMessages.write(
-                            body, topic, stored, physical, call.connection().localAddress(), Map.of());
+                            body, topic, stored, physical, call.connection().storeHost(), Map.of());
                     count++;
                 }
             }

@@ -53,7 +53,7 @@ record ClassicSearches(MessagingAccess access, BrokerAddresses addresses) {
         boolean isOfConsumers = ConsumerGroup.isDeadLetters(topic) || ClassicNames.groupOfRetries(topic) != null;
         var answers = isOfConsumers
                 ? CompletableFuture.completedFuture(true)
-                : addresses.answersSearches(call.connection().localAddress());
+                : addresses.answersSearches(call.connection().route());
         return answers.thenCompose(isOwn -> access.read(
                 call.caller(),
                 ClassicCall.toRead(topic),
@@ -124,6 +124,6 @@ record ClassicSearches(MessagingAccess access, BrokerAddresses addresses) {
 
     private static void write(ByteBuf body, ClassicCall call, String topic, StoredMessage stored) {
         var physical = PhysicalOffset.of(topic, stored.position());
-        ClassicMessages.write(body, topic, stored, physical, call.connection().localAddress(), Map.of());
+        ClassicMessages.write(body, topic, stored, physical, call.connection().storeHost(), Map.of());
     }
 }

@@ -225,7 +225,7 @@ final class ClassicSends {
     }
 
     private static RemotingReply sent(ClassicCall call, List<PhysicalOffset> numbers, Position first) {
-        var broker = call.connection().localAddress();
+        var broker = call.connection().storeHost();
         return RemotingReply.of(Map.of(
                 "msgId", numbers.stream().map(each -> each.messageId(broker)).collect(Collectors.joining(",")),
                 "queueId", Integer.toString(first.queue()),
@@ -329,7 +329,7 @@ final class ClassicSends {
                 group,
                 original,
                 ClassicMessages.sentBack(
-                        message, physical.messageId(call.connection().localAddress()), isDead ? 0 : delayLevel),
+                        message, physical.messageId(call.connection().storeHost()), isDead ? 0 : delayLevel),
                 retries + 1,
                 isDead ? -1 : ClassicProperties.delayMillis(delayLevel),
                 reports,

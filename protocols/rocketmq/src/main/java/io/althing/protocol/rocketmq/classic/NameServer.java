@@ -3,6 +3,7 @@ package io.althing.protocol.rocketmq.classic;
 import io.althing.feature.messaging.service.MessagingAccess;
 import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.Topic;
+import io.althing.platform.endpoint.ClientRoute;
 import io.althing.protocol.rocketmq.remoting.ClassicNames;
 import io.althing.protocol.rocketmq.remoting.RemotingReply;
 import java.util.ArrayList;
@@ -22,20 +23,20 @@ record NameServer(MessagingAccess access, boolean createsTopics, BrokerAddresses
 
     CompletableFuture<RemotingReply> route(ClassicCall call) {
         String name = AwaitedReplies.storedName(access, call.caller(), ClassicNames.topic(call.request()));
-        var local = call.connection().localAddress();
-        var onlyOwn = CompletableFuture.completedFuture(List.of(addresses.own(local)));
+        ClientRoute client = call.connection().route();
+        var onlyOwn = CompletableFuture.completedFuture(List.of(addresses.own(client)));
         if (name.equals(ClassicNames.CLUSTER) || createsTopics && name.equals(ClassicNames.TEMPLATE_TOPIC)) {
             // Two names that are not real topics have routes. Tools ask for the cluster's name to find the broker.
             // A producer asks for the template topic before its own topic is created, and uses as many of its
             // queues as it wants.
-            return (name.equals(ClassicNames.CLUSTER) ? onlyOwn : addresses.all(local))
+            return (name.equals(ClassicNames.CLUSTER) ? onlyOwn : addresses.all(client))
                     .thenApply(brokers -> route(brokers, Topic.QUEUES_MAX, READ_WRITE));
         }
         // For retry and dead-letter topics, list only this member. A consumer must send its retries to the member
         // that it reads from, because only that member knows whether it consumes in order.
         boolean isOfConsumers = ConsumerGroup.isDeadLetters(name) || ClassicNames.groupOfRetries(name) != null;
         return access.read(call.caller(), ClassicCall.toSeeTopic(name), reader -> ClassicCall.topic(reader, name))
-                .thenCompose(topic -> (isOfConsumers ? onlyOwn : addresses.all(local))
+                .thenCompose(topic -> (isOfConsumers ? onlyOwn : addresses.all(client))
                         .thenApply(brokers -> route(brokers, topic.queues(), permissionOf(topic))));
     }
 
@@ -70,7 +71,7 @@ record NameServer(MessagingAccess access, boolean createsTopics, BrokerAddresses
     }
 
     CompletableFuture<RemotingReply> clusters(ClassicCall call) {
-        var broker = broker(ClassicNames.BROKER, addresses.own(call.connection().localAddress()));
+        var broker = broker(ClassicNames.BROKER, addresses.own(call.connection().route()));
         return CompletableFuture.completedFuture(RemotingReply.ofJson(Map.of(
                 "brokerAddrTable", Map.of(ClassicNames.BROKER, broker),
                 "clusterAddrTable", Map.of(ClassicNames.CLUSTER, List.of(ClassicNames.BROKER)))));

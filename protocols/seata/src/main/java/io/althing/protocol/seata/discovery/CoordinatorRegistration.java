@@ -23,6 +23,7 @@ import io.althing.platform.concurrent.Background;
 import io.althing.platform.controller.Controller;
 import io.althing.platform.controller.ControllerContext;
 import io.althing.platform.controller.ControllerSpec;
+import io.althing.platform.endpoint.ServerAddress;
 import io.althing.platform.read.OwnState;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
@@ -30,7 +31,6 @@ import io.althing.store.command.ModuleResponse;
 import io.althing.store.command.RangeQuery;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
-import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -73,7 +73,7 @@ public final class CoordinatorRegistration implements Controller {
 
     @Override
     public CompletionStage<Long> reconcile(long nowMillis) {
-        InetSocketAddress address = coordinator.address().get().orElse(null);
+        ServerAddress address = coordinator.port().forAnyClient().orElse(null);
         if (address == null) {
             return Controller.next(RETRY_MILLIS);
         }
@@ -109,12 +109,12 @@ public final class CoordinatorRegistration implements Controller {
         return CompletableFuture.completedFuture(null);
     }
 
-    private static String text(InetSocketAddress address) {
-        return address.getHostString() + ":" + address.getPort();
+    private static String text(ServerAddress address) {
+        return address.host() + ":" + address.port();
     }
 
     /// Returns whether all entries of this member still exist. A client may have removed one.
-    private boolean isComplete(InetSocketAddress address) {
+    private boolean isComplete(ServerAddress address) {
         var key = RangeQuery.withoutValues(KeyRange.single(key(address)));
         return instances(address).stream()
                         .allMatch(each -> context.read(
@@ -125,7 +125,7 @@ public final class CoordinatorRegistration implements Controller {
                 && (!has(Registry.ZK) || exists(znode(address)));
     }
 
-    private List<Instance> instances(InetSocketAddress address) {
+    private List<Instance> instances(ServerAddress address) {
         List<Instance> all = new ArrayList<>();
         if (has(Registry.NACOS)) {
             coordinator.nacosServices().forEach(service -> all.add(instance(service, address, List.of())));
@@ -136,12 +136,12 @@ public final class CoordinatorRegistration implements Controller {
         return all;
     }
 
-    private Instance instance(String service, InetSocketAddress address, List<String> tags) {
+    private Instance instance(String service, ServerAddress address, List<String> tags) {
         return new Instance(
-                new InstanceId("seata-" + service, text(address)),
+                new InstanceId(Coordinator.NODE_PREFIX + service, text(address)),
                 service,
-                address.getHostString(),
-                address.getPort(),
+                address.host(),
+                address.port(),
                 tags,
                 new TreeMap<>(Map.of("nacos.cluster", coordinator.cluster())),
                 Collections.emptySortedMap(),
@@ -150,7 +150,7 @@ public final class CoordinatorRegistration implements Controller {
                 false);
     }
 
-    private CompletableFuture<Void> registerInstances(InetSocketAddress address) {
+    private CompletableFuture<Void> registerInstances(ServerAddress address) {
         List<RegistryOperation> operations = new ArrayList<>();
         for (Instance each : instances(address)) {
             operations.add(new RegistryOperation.PutNode(Node.shared(each.id().node()), RegistryOperation.ANY));
@@ -162,15 +162,15 @@ public final class CoordinatorRegistration implements Controller {
                         .thenAccept(response -> require(response instanceof RegistryResponse.Done, response));
     }
 
-    private Bytes key(InetSocketAddress address) {
+    private Bytes key(ServerAddress address) {
         return Bytes.utf8("registry-seata-" + coordinator.cluster() + "-" + text(address));
     }
 
-    private CompletableFuture<Void> putKey(InetSocketAddress address) {
+    private CompletableFuture<Void> putKey(ServerAddress address) {
         return write(new Command.Put(key(address), Bytes.utf8(text(address)), lease, false, false, false));
     }
 
-    private String znode(InetSocketAddress address) {
+    private String znode(ServerAddress address) {
         return "/registry/zk/" + coordinator.cluster() + "/" + text(address);
     }
 
@@ -178,7 +178,7 @@ public final class CoordinatorRegistration implements Controller {
         return context.read(ZooKeeperModule.MACHINE, keys -> new ZnodeTree(keys).find(path) != null);
     }
 
-    private CompletableFuture<Void> createZnode(InetSocketAddress address) {
+    private CompletableFuture<Void> createZnode(ServerAddress address) {
         byte[] password = new byte[PASSWORD_BYTES];
         new SecureRandom().nextBytes(password);
         var create = new ZooKeeperRequest.CreateSession(TTL, Bytes.wrap(password), text(address));
@@ -194,7 +194,7 @@ public final class CoordinatorRegistration implements Controller {
                 .thenAccept(response -> require(response instanceof ZooKeeperResponse.Done, response));
     }
 
-    private CompletableFuture<ModuleResponse> writeZnode(InetSocketAddress address) {
+    private CompletableFuture<ModuleResponse> writeZnode(ServerAddress address) {
         var write = new ZooKeeperRequest.Write(session, List.of(), true, creation(znode(address)));
         return context.write(ZooKeeperModule.MACHINE, write);
     }

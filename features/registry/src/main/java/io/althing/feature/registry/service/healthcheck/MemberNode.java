@@ -13,7 +13,7 @@ import io.althing.feature.registry.state.model.InstanceState;
 import io.althing.feature.registry.state.model.MemberCheck;
 import io.althing.feature.registry.state.model.Node;
 import io.althing.node.Member;
-import io.althing.node.Member.MemberView;
+import io.althing.platform.address.Addresses;
 import io.althing.platform.controller.Controller;
 import io.althing.platform.controller.ControllerContext;
 import io.althing.platform.controller.ControllerSpec;
@@ -138,7 +138,7 @@ public final class MemberNode implements Controller {
         long id = context.member().status().memberId();
         return context.member().members().stream()
                 .filter(member -> member.id() == id && !member.peerUrls().isEmpty())
-                .map(MemberView::peerUrls)
+                .map(Addresses::peerUrls)
                 .map(urls -> URI.create(urls.getFirst()))
                 .filter(url -> url.getHost() != null)
                 .findFirst()

@@ -1,8 +1,10 @@
-package io.althing.server.config;
+package io.althing.server.address;
 
 import io.althing.node.environment.Peer;
 import io.althing.node.transport.NettyChannels;
 import io.althing.platform.settings.ListenUrl;
+import io.althing.server.config.EnabledProtocol;
+import io.althing.server.config.ServerConfig;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnknownHostException;
