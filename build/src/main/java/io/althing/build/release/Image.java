@@ -15,8 +15,12 @@ import java.util.stream.Stream;
 
 /// Builds a container image as a tar file in the OCI image layout. The image has two layers: a base
 /// file system, and the program with its runtime. Each instance builds one image.
+///
+/// The manifest has Docker's media types, which all engines read. OCI's own types have no health
+/// check, so Podman would drop it.
 final class Image {
-    private static final String MEDIA_TYPE = "application/vnd.oci.image.";
+    private static final String MEDIA_TYPE = "application/vnd.docker.";
+    private static final String MANIFEST = "distribution.manifest.v2+json";
     private static final String BLOBS = "blobs/sha256/";
 
     private final Packer packer;
@@ -49,10 +53,10 @@ final class Image {
         List<Map<String, Object>> layers = new ArrayList<>();
         for (Path tar : List.of(Files.copy(base, work.resolve("base.tar")), programLayer(program))) {
             uncompressed.add("sha256:" + Packer.sha256(tar));
-            layers.add(addBlob("layer.v1.tar+gzip", packer.gzip(tar)));
+            layers.add(addBlob("image.rootfs.diff.tar.gzip", packer.gzip(tar)));
         }
         Map<String, Object> config = addBlob(
-                "config.v1+json",
+                "container.image.v1+json",
                 Map.of(
                         "created", packer.time().toString(),
                         "os", "linux",
@@ -60,15 +64,22 @@ final class Image {
                         "config", containerSettings(version),
                         "rootfs", Map.of("type", "layers", "diff_ids", uncompressed)));
         Map<String, Object> manifest = addBlob(
-                "manifest.v1+json",
+                MANIFEST,
                 Map.ofEntries(
                         Map.entry("schemaVersion", 2),
-                        Map.entry("mediaType", MEDIA_TYPE + "manifest.v1+json"),
+                        Map.entry("mediaType", MEDIA_TYPE + MANIFEST),
                         Map.entry("config", config),
                         Map.entry("layers", layers)));
         String name = "althing:" + version;
         manifest.put("platform", Map.of("os", "linux", "architecture", platform.architecture));
-        manifest.put("annotations", Map.of("org.opencontainers.image.ref.name", name));
+        // containerd does not complete a short name when it imports an image, but Kubernetes asks for the full one.
+        manifest.put(
+                "annotations",
+                Map.of(
+                        "org.opencontainers.image.ref.name",
+                        name,
+                        "io.containerd.image.name",
+                        "docker.io/library/" + name));
         writeJson("oci-layout", Map.of("imageLayoutVersion", "1.0.0"));
         writeJson("index.json", Map.of("schemaVersion", 2, "manifests", List.of(manifest)));
         // Without containerd's image store, `docker load` reads only this file.
@@ -118,7 +129,6 @@ final class Image {
         Map<String, Object> all = new HashMap<>();
         all.put("User", setting("user") + ":" + setting("user"));
         all.put("Entrypoint", words("entrypoint"));
-        all.put("Cmd", words("command"));
         all.put("Env", words("environment"));
         all.put("ExposedPorts", ports);
         all.put("Volumes", Map.of(setting("volume"), Map.of()));

@@ -18,9 +18,11 @@ record UnpackedImage(Path root, Object config) {
     static UnpackedImage of(Path tar, Path folder) throws IOException {
         Path layout = Files.createDirectories(folder.resolve("layout"));
         run("tar", "-xf", tar.toString(), "-C", layout.toString());
-        String name = run("umoci", "list", "--layout", layout.toString()).strip();
+        // umoci reads only OCI's media types.
+        String converted = folder.resolve("converted") + ":image";
+        run("skopeo", "copy", "oci:" + layout, "oci:" + converted);
         Path root = folder.resolve("root");
-        run("umoci", "raw", "unpack", "--image", layout + ":" + name, root.toString());
+        run("umoci", "raw", "unpack", "--image", converted, root.toString());
         Object manifest = blob(layout, at(json(layout.resolve("index.json")), "manifests.0.digest"));
         return new UnpackedImage(root, at(blob(layout, at(manifest, "config.digest")), "config"));
     }

@@ -1,14 +1,27 @@
 package io.althing.build.release;
 
 import io.althing.build.ProgramFolder;
+import io.althing.testkit.process.FileTrees;
 import io.althing.testkit.process.ForeignPrograms;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
 import java.util.stream.Stream;
 
 /// Builds the image of a checkout that Maven has packaged, with the code of `./althing release`.
 public final class CheckoutImage {
+    /// The version from which the tests of an upgrade start.
+    public static final String LAST_VERSION = "1.1.0";
+
+    private static final String LAST_COMMIT = "f41de958b9dd59285c2144f1b11be343d3a43cf8";
+
     /// Takes the program and the running JDK as they are, and packs the few programs that the chart
     /// calls with their libraries. The second JIT compiler would only cost time in a short test.
     private static final String FROM_THIS_MACHINE = """
@@ -56,6 +69,76 @@ public final class CheckoutImage {
         new JavaRuntime(programs, platform, inputs.resolve(platform.id() + "/jdk"))
                 .link(work.resolve("program/runtime"), inputs.resolve("authorities"));
         write(file, inputs.resolve(platform.id() + "/base.tar"));
+    }
+
+    /// Returns the image of the checkout as [#writeAsReleased] writes it, with the name
+    /// `althing:test`. The file is kept until the program or `ops/image` changes.
+    public static Path ofCurrentProgram(Path checkout) throws IOException {
+        Path image = checkout.resolve("target/althing-test-image.tar");
+        return once(image, lastChange(checkout), draft -> {
+            new CheckoutImage(checkout, draft.getParent()).writeAsReleased(draft);
+        });
+    }
+
+    /// The files of the last release.
+    ///
+    /// @param ops its folder `ops`
+    /// @param image the archive of `althing:VERSION`
+    public record Released(Path ops, Path image) {}
+
+    /// Lets the last release build its own image. The first call takes some minutes.
+    public static Released ofLastRelease(Path checkout) throws IOException {
+        ForeignPrograms.find("mmdebstrap");
+        Path source = checkout.resolve("target/releases/source-" + LAST_VERSION);
+        Path image = once(source.resolveSibling("image-" + LAST_VERSION + ".tar"), FileTime.fromMillis(0), draft -> {
+            var programs = new Programs(checkout.resolve("target/checkout-image.log"));
+            programs.run("rm", "-rf", source);
+            programs.run("git", "clone", "--quiet", "--shared", "--no-checkout", checkout, source);
+            programs.run("git", "-C", source, "checkout", "--quiet", LAST_COMMIT);
+            String java = "ALTHING_JAVA_HOME=" + System.getProperty("java.home");
+            Path inputs = checkout.resolve("target/release-inputs");
+            programs.run("env", java, source.resolve("althing"), "release", "--only", "image", "--inputs", inputs);
+            Files.move(
+                    Packer.filesIn(source.resolve("target/release")).stream()
+                            .filter(file -> file.toString().endsWith(".tar"))
+                            .findFirst()
+                            .orElseThrow(),
+                    draft);
+        });
+        return new Released(source.resolve("ops"), image);
+    }
+
+    private interface Builder {
+        void write(Path draft) throws IOException;
+    }
+
+    /// Builds a file unless it is newer than its sources. Test classes run in several JVMs at once.
+    private static synchronized Path once(Path file, FileTime sources, Builder builder) throws IOException {
+        Path lock = Files.createDirectories(file.getParent()).resolve(file.getFileName() + ".lock");
+        try (var channel = FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+                var _ = channel.lock()) {
+            if (!Files.exists(file) || Files.getLastModifiedTime(file).compareTo(sources) < 0) {
+                Path work = Files.createTempDirectory(file.getParent(), "image");
+                try {
+                    builder.write(work.resolve("image.tar"));
+                    Files.move(work.resolve("image.tar"), file, StandardCopyOption.ATOMIC_MOVE);
+                } finally {
+                    FileTrees.delete(work);
+                }
+            }
+            return file;
+        }
+    }
+
+    private static FileTime lastChange(Path checkout) throws IOException {
+        FileTime last = FileTime.fromMillis(0);
+        for (String folder :
+                List.of("ops/image", "programs/server/target/althing", "programs/server/target/althing/lib")) {
+            for (Path file : Packer.filesIn(checkout.resolve(folder))) {
+                last = Collections.max(List.of(last, Files.getLastModifiedTime(file)));
+            }
+        }
+        return last;
     }
 
     /// Writes an image with the same settings and scripts in a few seconds, without a download.

@@ -181,7 +181,8 @@ final class ImageStore {
         private @Nullable Path fromArchive() throws IOException {
             for (Path archive :
                     settings.archives() instanceof Path folder ? list(folder.toAbsolutePath()) : List.<Path>of()) {
-                for (JsonNode manifest : manifestsOf(archive)) {
+                JsonNode manifests = manifestsOf(archive);
+                for (JsonNode manifest : manifests) {
                     String reference =
                             manifest.path("annotations").path(NAME_ANNOTATION).asText();
                     String fullName =
@@ -190,7 +191,9 @@ final class ImageStore {
                     if (ImageName.parse(fullName)
                             .filter(each -> name.equals(each) || name.equals(each.withDigest(digest)))
                             .isPresent()) {
-                        return provide(name.withDigest(digest), List.of("oci-archive:" + archive + ":" + reference));
+                        // Older versions of skopeo find a manifest with Docker's media type only without its name.
+                        String choice = manifests.size() == 1 ? "" : ":" + reference;
+                        return provide(name.withDigest(digest), List.of("oci-archive:" + archive + choice));
                     }
                 }
             }
