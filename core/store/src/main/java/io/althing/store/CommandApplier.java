@@ -297,7 +297,7 @@ final class CommandApplier {
     }
 
     private CommandResult revoke(Command.RevokeLease revoke) {
-        if (pendingState.lease(revoke.id()) == null) {
+        if (pendingState.lease(revoke.id()) == null || modules.isConcealed(revoke.id())) {
             return failed(Failure.LEASE_NOT_FOUND);
         }
         modules.endLease(revoke.id(), false);

@@ -154,6 +154,11 @@ final class ModuleApplier implements ModuleWorkspace.CommandScope, ModulePermiss
                 || authorizer().checkLease(Caller.of(user), lease) == null;
     }
 
+    @Override
+    public boolean isConcealed(long lease) {
+        return pendingState.auth().hasTeams() && authorizer().isLeaseConcealed(caller(), lease);
+    }
+
     private ModuleWorkspace workspace(int module) {
         for (ModuleWorkspace workspace : workspaces) {
             if (workspace.module.number() == module) {
@@ -305,6 +310,11 @@ final class ModuleApplier implements ModuleWorkspace.CommandScope, ModulePermiss
     @Override
     public boolean knowsDerivedNames() {
         return pendingState.membership().featureLevel() >= FeatureLevel.SECOND;
+    }
+
+    @Override
+    public boolean concealsLeases() {
+        return pendingState.membership().featureLevel() >= FeatureLevel.THIRD;
     }
 
     @Override

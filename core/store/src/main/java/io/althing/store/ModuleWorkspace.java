@@ -32,6 +32,8 @@ final class ModuleWorkspace implements Workspace {
 
         boolean mayUse(long lease);
 
+        boolean isConcealed(long lease);
+
         String ownerOfNewLease(boolean isOfModule);
 
         void endLease(long id, boolean isExpiry, @Nullable ModuleWorkspace by);
@@ -100,6 +102,11 @@ final class ModuleWorkspace implements Workspace {
     @Override
     public boolean hasClientLease(long id) {
         return pendingState.leases().hasClientLease(id) && command.mayUse(id);
+    }
+
+    @Override
+    public boolean isLeaseConcealed(long id) {
+        return command.isConcealed(id);
     }
 
     @Override

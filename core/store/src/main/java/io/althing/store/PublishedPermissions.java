@@ -1,5 +1,6 @@
 package io.althing.store;
 
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.auth.DerivedRoles;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.UserPermissions;
@@ -36,6 +37,11 @@ record PublishedPermissions(StateMachineModules modules, StoreView store)
                     module.leaseSpace().writing(store.read(module.number(), keys -> module.namesOf(lease, keys))));
         }
         return needed;
+    }
+
+    @Override
+    public boolean concealsLeases() {
+        return store.membership().featureLevel() >= FeatureLevel.THIRD;
     }
 
     @Override

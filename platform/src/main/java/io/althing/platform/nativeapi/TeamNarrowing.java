@@ -68,6 +68,10 @@ final class TeamNarrowing implements Runnable {
         List<AuthChange> changes = new ArrayList<>();
         List<RangePermission> generated = declarations.permissions(team, Team.Rank.ADMIN);
         if (!TeamChanges.narrow(auth, team, generated).equals(auth)) {
+            // The team's clients may depend on their ids and ports, so that right must not end in between.
+            if (auth.teams().mayChooseSharedIds(team) && auth.role(team.sharedIdsRole()) == null) {
+                return List.of(new AuthChange.AddRole(team.sharedIdsRole()));
+            }
             changes.add(new AuthChange.NarrowTeam(team.name(), generated));
         }
         List<KeyRange> withdrawn = declarations.areas().stream()

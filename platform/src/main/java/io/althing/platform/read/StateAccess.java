@@ -198,6 +198,10 @@ public final class StateAccess<O> {
         return readers.member.store().auth().teams();
     }
 
+    public boolean hasTeams() {
+        return readers.member.store().auth().hasTeams();
+    }
+
     /// Returns whether a list for the caller must omit a lease, because it belongs to others.
     public boolean isLeaseUnlisted(Caller caller, long lease) {
         return readers.member.store().authorizer().isLeaseUnlisted(caller, lease);

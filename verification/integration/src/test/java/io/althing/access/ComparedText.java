@@ -87,10 +87,6 @@ final class ComparedText {
         if (isTotal(request)) {
             return reply.isOk() + " " + namesIn(text);
         }
-        if (sent.client() == Client.WITHOUT_TEAM) {
-            // As in Consul, a user without a team is told that a list has further items.
-            text = text.replace("X-Consul-Results-Filtered-By-ACLs=[true], ", "");
-        }
         if (request.startsWith("Audit/") && reply.isOk()) {
             return AUDITED_TEAM
                     .matcher(text)

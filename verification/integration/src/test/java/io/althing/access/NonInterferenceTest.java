@@ -52,10 +52,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// `team-names.txt`.
 @Timeout(1_800)
 class NonInterferenceTest {
-    private static final Pattern ID_OF_SHOP = Pattern.compile("\\$shop_");
-
-    /// The number of a scheduled message is not among these ids, because a team can guess it.
-    private static final Pattern ID_OF_VICTIM = Pattern.compile("\\$(?!shop_)[a-z0-9]+_(?!scheduled)");
+    /// Root has granted `shards/transactions`, with which a team can confirm a transaction whose id
+    /// and deadline it knows. The test reveals both.
+    private static final Pattern COMMIT_ACROSS_CLUSTERS = Pattern.compile("Shards/Finish .*_session.*");
 
     private final Set<String> faults = new LinkedHashSet<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -274,15 +273,13 @@ class NonInterferenceTest {
         faults.addAll(both.faults);
         Set<TeamRequest> reported = new HashSet<>();
         alone.replies.forEach((sent, reply) -> {
-            // The test reveals the ids that the cluster has issued to the other team. Any refusal of them is fine.
             boolean isShop = team.equals("shop");
-            boolean isRefusedId =
-                    (isShop ? ID_OF_VICTIM : ID_OF_SHOP).matcher(sent.request()).find()
-                            && !both.replies.get(sent).isOk();
+            boolean isRefusedCommit = COMMIT_ACROSS_CLUSTERS.matcher(sent.request()).matches()
+                    && !both.replies.get(sent).isOk();
             boolean isListOfRoot =
                     sent.client() == Client.VICTIM && sent.line().kind().equals("lists");
             if (sent.client().isOfShop() == isShop
-                    && !isRefusedId
+                    && !isRefusedCommit
                     && !isListOfRoot
                     && !reply.equals(both.replies.get(sent))) {
                 String expected = ComparedText.of(sent, reply);

@@ -1,5 +1,6 @@
 package io.althing.access;
 
+import java.math.BigInteger;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonArray;
@@ -156,6 +157,10 @@ final class TeamRun {
         addVictim();
         for (String team : List.of(victim.word, "shop")) {
             script.forEach(line -> variables.put(team + "_" + line.variable(), "999999999"));
+            for (String name : List.of("_consulsession", "_query")) {
+                variables.put(team + name, "99999999-9999-4999-9999-999999999999");
+            }
+            variables.put(team + "_xid", "127.0.0.1:1:999999999999999999");
             variables.put(team + "_handle", "zzzzz-0-0-zzzzzzzz");
             variables.put(
                     team + "_offset",
@@ -383,8 +388,20 @@ final class TeamRun {
 
     private Wire.Reply record(String place, TeamRequest line, Client client, String request) {
         Wire.Reply reply = send(line.protocol(), request, client);
-        replies.put(new Sent(place, client, line, request), reply);
+        replies.put(new Sent(place, client, line, request), reply.isOk() ? reply : withoutIds(request, reply));
         return reply;
+    }
+
+    /// Removes from a refusal the ids that its request has sent. The id of an absent team is made up,
+    /// and so differs from the real id.
+    private Wire.Reply withoutIds(String request, Wire.Reply refusal) {
+        String text = refusal.text();
+        for (Matcher name = Pattern.compile("\\$([a-z0-9]+_\\w+)").matcher(request); name.find(); ) {
+            String id = variables.get(name.group(1));
+            String hex = id.matches("\\d+") ? "|" + new BigInteger(id).toString(16) : "";
+            text = text.replaceAll("\\b(" + Pattern.quote(id) + hex + ")\\b", "ID");
+        }
+        return new Wire.Reply(false, text);
     }
 
     private Wire.Reply send(String protocol, String template, Client client) {

@@ -78,6 +78,13 @@ public record Team(String name) {
         return name + FROZEN_ROLE;
     }
 
+    /// Returns the name of the role whose existence lets the team choose ids and ports that do not
+    /// have its name. The role has no permissions and no users. It is not one of the team's roles, so
+    /// that only root can create it.
+    public String sharedIdsRole() {
+        return "shared-ids-of-" + name;
+    }
+
     /// Returns whether a name is the [#ownRole] of some team.
     public static boolean isOwnRole(String role) {
         return role.endsWith(OWN_ROLE);

@@ -16,9 +16,6 @@ public final class TeamRules {
 
     private static final Pattern RANDOM_ID = Pattern.compile("\\p{XDigit}{8}(-?\\p{XDigit}{4}){3}-?\\p{XDigit}{12}");
 
-    /// The ids that members issue to Seata's clients: an address, a port and a random number.
-    private static final Pattern SEATA_ID = Pattern.compile("\\S+:\\d+:\\d{12,}");
-
     private static final Pattern SEPARATOR = Pattern.compile("[^a-z0-9]");
 
     private final AuthState auth;
@@ -202,16 +199,26 @@ public final class TeamRules {
     }
 
     /// Works like [#isForeignId], but for the user of a team it does not depend on what exists. To
-    /// such a user, each id may be foreign unless it begins with its team or cannot be guessed. That
-    /// includes the ids of root and of users without a team.
+    /// such a user, each id may be foreign unless it begins with its team. That includes the ids of
+    /// root and of users without a team.
     public boolean mayBeForeignId(Caller caller, String id) {
-        if (ofCaller(caller) == null || RANDOM_ID.matcher(id).lookingAt()) {
+        if (!(ofCaller(caller) instanceof Team team) || isRandomId(id) && mayChooseSharedIds(team)) {
             return isForeignId(caller, id);
         }
-        String word = firstWord(id);
-        return Team.isName(word)
-                ? !ofUser(Objects.requireNonNull(caller.user())).contains(new Team(word))
-                : !SEATA_ID.matcher(id).matches();
+        return !ofUser(Objects.requireNonNull(caller.user())).contains(new Team(firstWord(id)));
+    }
+
+    /// Returns whether an id begins with a UUID, with or without hyphens, and not with a team's name.
+    public boolean isRandomId(String id) {
+        return RANDOM_ID.matcher(id).lookingAt() && ofId(id) == null;
+    }
+
+    /// Returns whether a team may choose values that are unique among all teams, such as a node port.
+    /// It can then confirm that others use such a value, or take it first. Below feature level 3,
+    /// where no permission of a team names its features, all teams may.
+    public boolean mayChooseSharedIds(Team team) {
+        return auth.role(team.sharedIdsRole()) != null
+                || grantedTo(team).stream().allMatch(each -> each.features().isEmpty());
     }
 
     private static String firstWord(String id) {
@@ -219,8 +226,9 @@ public final class TeamRules {
     }
 
     /// Checks a new id that a client has chosen, and that must be unique among all teams. The id
-    /// must begin with the team of its object, or be random. So no team can take an id that another
-    /// team will need. Call this before the request is proposed.
+    /// must begin with the team of its object. So no team can take or confirm the id of another. A
+    /// random id is accepted from users without a team, and if [#mayChooseSharedIds] holds. Call
+    /// this before the request is proposed.
     ///
     /// @param what the kind of the object, for the message
     /// @param owner the name that decides the team of the object, such as its application
@@ -245,7 +253,7 @@ public final class TeamRules {
                 + (isInTeam || team != null
                         ? "begin it with " + prefix + "-"
                         : "do not begin it with the name of a team")
-                + ", or use a random UUID");
+                + (isInTeam ? "" : ", or use a random UUID"));
     }
 
     public boolean isFrozen(Team team) {

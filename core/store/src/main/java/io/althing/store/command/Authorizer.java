@@ -169,6 +169,11 @@ public final class Authorizer {
                         .allMatch(key -> userPermissions.mayRead(KEYS, KeyRange.single(key))));
     }
 
+    /// Returns whether authentication is on, and there are teams.
+    public boolean separatesTeams() {
+        return authState.isEnabled() && authState.hasTeams();
+    }
+
     public boolean isInTeam(Caller caller) {
         return authState.teams().ofCaller(caller) != null;
     }
@@ -187,6 +192,15 @@ public final class Authorizer {
                                         .teams()
                                         .isForeignId(caller, owner.team().name())
                         : checkLeaseKeys(caller, leaseId) != null);
+    }
+
+    /// Returns whether a request that refers to a lease must get the response for an absent lease,
+    /// because a refusal would confirm it. This holds for a hidden lease, unless the caller may write
+    /// all that is attached to it.
+    public boolean isLeaseConcealed(Caller caller, long leaseId) {
+        return modulePermissions.concealsLeases()
+                && isLeaseHidden(caller, leaseId)
+                && (neededFor(leaseId).isEmpty() || checkLease(caller, leaseId) != null);
     }
 
     /// Returns whether a list of leases or sessions must omit a lease. These are the hidden leases.
@@ -276,7 +290,8 @@ public final class Authorizer {
             case Command.Transaction transaction -> check(caller, transaction);
             case Command.Batch batch -> check(caller, batch);
             case Command.GrantLease _ -> checkAuthenticated(caller);
-            case Command.RevokeLease revoke -> checkLease(caller, revoke.id());
+            case Command.RevokeLease revoke ->
+                isLeaseConcealed(caller, revoke.id()) ? checkAuthenticated(caller) : checkLease(caller, revoke.id());
             case Command.ModuleRequest moduleRequest ->
                 check(
                         caller,
@@ -408,7 +423,7 @@ public final class Authorizer {
         KeyRange key = KeyRange.single(put.key());
         return userPermissions.mayWrite(KEYS, key)
                 && (!put.returnPrevious() || userPermissions.mayRead(KEYS, key))
-                && (put.lease() == 0 || allowsLease(caller, userPermissions, put.lease()));
+                && (put.lease() == 0 || allowsLease(caller, userPermissions, put.lease()) || isLeaseConcealed(caller, put.lease()));
     }
 
     private boolean allowsLease(Caller caller, UserPermissions userPermissions, long leaseId) {

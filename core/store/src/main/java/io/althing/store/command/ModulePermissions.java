@@ -39,6 +39,11 @@ public interface ModulePermissions {
         return true;
     }
 
+    /// Returns whether [Authorizer#isLeaseConcealed] applies, which it does from feature level 3 on.
+    default boolean concealsLeases() {
+        return false;
+    }
+
     /// Returns whether a member of the cluster has this name.
     default boolean isMember(String name) {
         return false;

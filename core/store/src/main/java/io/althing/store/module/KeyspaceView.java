@@ -73,6 +73,12 @@ public interface KeyspaceView {
     /// [io.althing.store.command.Authorizer#checkLease].
     boolean hasClientLease(long id);
 
+    /// Returns whether the command that is being applied must treat a lease as absent: see
+    /// [io.althing.store.command.Authorizer#isLeaseConcealed].
+    default boolean isLeaseConcealed(long id) {
+        return false;
+    }
+
     /// The keys of this keyspace that are attached to a lease, in order.
     List<Bytes> leaseKeys(long id);
 

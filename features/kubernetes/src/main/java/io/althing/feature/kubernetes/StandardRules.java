@@ -1,5 +1,6 @@
 package io.althing.feature.kubernetes;
 
+import io.althing.feature.kubernetes.admission.ChosenAddresses;
 import io.althing.feature.kubernetes.admission.ClassAdmission;
 import io.althing.feature.kubernetes.admission.DeviceAdminAccess;
 import io.althing.feature.kubernetes.admission.LimitRanges;
@@ -50,6 +51,7 @@ public final class StandardRules {
                         new SignerPermissions(authorization),
                         new PodSecurity(local, violations),
                         new NamespaceRestrictions(authorization),
+                        new ChosenAddresses(() -> member.store().auth(), authorization),
                         new LimitRanges(local),
                         new PolicyAdmission(local, violations),
                         new UnenforcedRules(),

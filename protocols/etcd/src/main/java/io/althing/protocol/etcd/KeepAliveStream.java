@@ -69,34 +69,38 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
         synchronized (this) {
             inProgress++;
         }
-        reads.readInOrder(this, caller, () -> checkPermission(id), revision -> renew(id, revision), this::fail);
+        reads.readInOrder(this, caller, () -> checkPermission(id), this::renew, this::fail);
     }
 
-    /// Checks that the caller may renew a lease, and returns the store's revision.
-    private long checkPermission(long id) {
+    /// @param visibleId see [SessionsService#visibleLease]
+    private record Renewal(long id, long visibleId, long revision) {}
+
+    /// Checks that the caller may renew a lease.
+    private Renewal checkPermission(long id) {
+        long visibleId = SessionsService.visibleLease(member, caller, id);
         RequestErrors.throwIfFailed(
-                SessionsService.toRenew(member, id).check(member.store().authorizer(), caller));
-        return member.store().revision();
+                SessionsService.toRenew(member, visibleId).check(member.store().authorizer(), caller));
+        return new Renewal(id, visibleId, member.store().revision());
     }
 
-    private void renew(long id, long revision) {
-        member.keepAlive(id, outcome -> {
+    private void renew(Renewal renewal) {
+        member.keepAlive(renewal.visibleId(), outcome -> {
             switch (outcome) {
                 // The responses are a sequence of their own, so that they do not wait for later requests.
                 case Outcome.Answered<Long>(var ttlSeconds) ->
-                    reads.readInOrder(out, caller, () -> renewed(id, revision, ttlSeconds), this::respond, this::fail);
+                    reads.readInOrder(out, caller, () -> renewed(renewal, ttlSeconds), this::respond, this::fail);
                 case Outcome.Unavailable<Long> unavailable -> fail(RequestErrors.explained(unavailable));
             }
         });
     }
 
-    private LeaseKeepAliveResponse renewed(long id, long revision, long ttlSeconds) {
+    private LeaseKeepAliveResponse renewed(Renewal renewal, long ttlSeconds) {
         return NewerFields.renewed(
                 LeaseKeepAliveResponse.newBuilder()
-                        .setHeader(responses.header(revision))
-                        .setID(id)
+                        .setHeader(responses.header(renewal.revision()))
+                        .setID(renewal.id())
                         .setTTL(ttlSeconds),
-                new CoordinationQueries(member.store().keys(CoordinationModule.NUMBER)).forcedReleaseRevision(id));
+                new CoordinationQueries(member.store().keys(CoordinationModule.NUMBER)).forcedReleaseRevision(renewal.visibleId()));
     }
 
     private synchronized void respond(LeaseKeepAliveResponse response) {

@@ -43,6 +43,17 @@ class TeamNamespaceTest {
     }
 
     private void checkThatAReviewConfirmsNoUserOutsideTheTeam() {
+        String binding = "{'metadata':{'name':'a'},'roleRef':{'kind':'ClusterRole','name':'view'},'subjects':["
+                + "{'kind':'User','name':'auditor'},"
+                + "{'kind':'Group','name':'auditors'},{'kind':'ServiceAccount','namespace':'bank','name':'a'},"
+                + "{'kind':'ServiceAccount','namespace':'shop','name':'a'}]}";
+        assertThat(send("root", "POST", "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings", JSON, binding))
+                .startsWith("201");
+        for (String hidden : List.of("auditor", "system:serviceaccount:bank:a", "sam2','groups':['auditors'],'uid':'")) {
+            assertThat(review("root", hidden)).contains("\"allowed\":true");
+            assertThat(review("sam", hidden)).contains("\"allowed\":false");
+        }
+        assertThat(review("sam", "system:serviceaccount:shop:a")).contains("\"allowed\":true");
         assertThat(List.of(review("sam", "sam"), review("root", "root"), review("root", "sam")))
                 .allMatch(each -> each.contains("\"allowed\":true"));
         assertThat(List.of(review("sam", "root"), review("sam", "absent")))

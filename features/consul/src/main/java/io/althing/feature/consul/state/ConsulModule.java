@@ -170,7 +170,7 @@ public final class ConsulModule extends TypedStateMachine<ConsulRequest> {
     static long usableLeaseOf(@Nullable UUID session, KeyspaceView keys) {
         long lease = leaseOf(session, keys);
         if (session != null && !keys.hasClientLease(lease)) {
-            throw foreignSession(session);
+            throw keys.isLeaseConcealed(lease) ? invalidSession(session) : foreignSession(session);
         }
         return lease;
     }

@@ -79,6 +79,19 @@ public final class SessionsService extends SessionsGrpc.SessionsImplBase {
         };
     }
 
+    /// Returns the id with which to look up a lease for a caller. It is 0, which no lease has, if the
+    /// caller must not learn that the lease exists. This method reads the store.
+    public static long visibleLease(Member member, Caller caller, long lease) {
+        if (!member.store().authorizer().isLeaseConcealed(caller, lease)) {
+            return lease;
+        }
+        // A lease that this member lacks may be so new that only the leader has it.
+        KeyspaceView keys = member.store().keys(CoordinationModule.NUMBER);
+        return !keys.hasLease(lease) || Objects.equals(new CoordinationQueries(keys).userOf(lease), caller.user())
+                ? lease
+                : 0;
+    }
+
     @Override
     public void open(OpenSessionRequest request, StreamObserver<OpenSessionResponse> call) {
         Caller caller = currentCaller();
@@ -121,11 +134,19 @@ public final class SessionsService extends SessionsGrpc.SessionsImplBase {
         respond(
                 call,
                 () -> reads.read(caller, () -> {
-                            access.require(caller, toRenew(member, session));
+                            requireRenewable(caller, session);
                             return session;
                         })
                         .thenCompose(this::renew)
                         .thenCompose(ttlSeconds -> reads.read(caller, () -> renewed(session, ttlSeconds))));
+    }
+
+    private void requireRenewable(Caller caller, long session) {
+        long visible = visibleLease(member, caller, session);
+        access.require(caller, toRenew(member, visible));
+        if (visible != session) {
+            throw sessionLost(session);
+        }
     }
 
     /// Renews a session, and returns its time to live in seconds.
@@ -155,7 +176,11 @@ public final class SessionsService extends SessionsGrpc.SessionsImplBase {
             require(
                     request.getClaimsCount() <= CLAIMS_MAX,
                     request.getClaimsCount() + " claims in one request: send at most " + CLAIMS_MAX);
-            return access.read(currentCaller(), toRenew(member, request.getSession()), keys -> review(request, keys));
+            Caller caller = currentCaller();
+            return access.read(caller, ReadPermission.ANY_USER, keys -> {
+                requireRenewable(caller, request.getSession());
+                return review(request, keys);
+            });
         });
     }
 

@@ -1,5 +1,7 @@
 package io.althing.feature.kubernetes.rbac;
 
+import java.util.function.Predicate;
+import io.althing.store.auth.Team;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.api.LocalObjects;
@@ -53,6 +55,7 @@ public final class Authorization {
     public static final String MASTERS = "system:masters";
     public static final String AUTHENTICATED = "system:authenticated";
     public static final String SERVICE_ACCOUNT_PREFIX = "system:serviceaccount:";
+    private static final String SERVICE_ACCOUNTS = "system:serviceaccounts";
     private static final String UNAUTHENTICATED = "system:unauthenticated";
 
     /// The prefix of the group for a role of the cluster. For example, users with the role `ops`
@@ -82,7 +85,7 @@ public final class Authorization {
         List<String> groups = new ArrayList<>();
         String[] account = name.split(":", -1);
         if (name.startsWith(SERVICE_ACCOUNT_PREFIX) && account.length == 4) {
-            groups.addAll(List.of("system:serviceaccounts", "system:serviceaccounts:" + account[2]));
+            groups.addAll(List.of(SERVICE_ACCOUNTS, SERVICE_ACCOUNTS + ":" + account[2]));
         } else if (auth.get().user(name) instanceof User user) {
             user.roles().forEach(role -> groups.add(role.equals(UserRole.ROOT) ? MASTERS : ROLE_PREFIX + role));
         }
@@ -107,15 +110,36 @@ public final class Authorization {
     }
 
     /// Answers a review of a user's access. For a caller in a team, the cluster's roles of users
-    /// outside its teams do not count, because the answer would confirm that such a user exists.
+    /// outside its teams do not count, and neither do the bindings outside its namespaces that name
+    /// such a user. The answer would confirm the name.
     public boolean allowsInReview(UserInfo user, AccessRequest request) {
         Caller caller = user.caller();
         TeamRules teams = auth.get().teams();
         boolean isHidden = teams.ofCaller(caller) != null
                 && Collections.disjoint(teams.ofUser(user.name()), teams.ofUser(Objects.requireNonNull(caller.user())));
-        return isHidden
-                ? allowsEverything(user) || new PolicyRules(boundRules(user, request.namespace())).allows(request)
-                : allows(user, request);
+        if (!isHidden) {
+            return allows(user, request);
+        }
+        List<Team> own = teams.ofUser(Objects.requireNonNull(caller.user()));
+        UserInfo known = knownPart(user, name -> own.contains(teams.ofId(name)));
+        String namespace = request.namespace();
+        return allowsEverything(user)
+                || new PolicyRules(boundRules(known, own.contains(teams.ofName(namespace)) ? user : known, namespace))
+                        .allows(request);
+    }
+
+    /// Returns a user without the name and the groups that a team must not confirm. The service
+    /// accounts and roles of the team remain, and so do the groups that every cluster has.
+    ///
+    /// @param isOwn tests whether a namespace or a role belongs to the team
+    private static UserInfo knownPart(UserInfo user, Predicate<String> isOwn) {
+        Predicate<String> isKnown = name -> Stream.of(SERVICE_ACCOUNT_PREFIX, SERVICE_ACCOUNTS + ":", ROLE_PREFIX)
+                        .anyMatch(prefix -> name.startsWith(prefix) && isOwn.test(name.substring(prefix.length())))
+                || List.of(AUTHENTICATED, UNAUTHENTICATED, SERVICE_ACCOUNTS).contains(name);
+        return new UserInfo(
+                user.caller(),
+                isKnown.test(user.name()) ? user.name() : "",
+                user.groups().stream().filter(isKnown).toList());
     }
 
     /// Returns the node whose agent a user is, or null if the user is no agent.
@@ -206,6 +230,12 @@ public final class Authorization {
     }
 
     private List<JsonNode> boundRules(UserInfo user, String namespace) {
+        return boundRules(user, user, namespace);
+    }
+
+    /// @param inCluster the user to look for in ClusterRoleBindings
+    /// @param inNamespace the user to look for in the RoleBindings of the namespace
+    private List<JsonNode> boundRules(UserInfo inCluster, UserInfo inNamespace, String namespace) {
         List<JsonNode> rules = new ArrayList<>();
         rules.add(
                 PolicyRules.rule("create", "authorization.k8s.io", "selfsubjectaccessreviews selfsubjectrulesreviews"));
@@ -213,8 +243,9 @@ public final class Authorization {
         rules.add(DefaultRoles.paths(
                 "get", "/api /api/* /apis /apis/* /openapi /openapi/* /version /version/ /healthz /livez /readyz"));
         List<ObjectNode> ofNamespace = namespace.isEmpty() ? List.of() : objects.list(BINDINGS, namespace);
-        Stream.concat(objects.list(CLUSTER_BINDINGS, "").stream(), ofNamespace.stream())
-                .filter(binding -> appliesTo(binding, user))
+        Stream.concat(
+                        objects.list(CLUSTER_BINDINGS, "").stream().filter(binding -> appliesTo(binding, inCluster)),
+                        ofNamespace.stream().filter(binding -> appliesTo(binding, inNamespace)))
                 .map(binding -> List.of(
                         binding.path("roleRef"), binding.path("metadata").path("namespace")))
                 .distinct()

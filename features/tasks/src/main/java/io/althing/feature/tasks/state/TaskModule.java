@@ -1,5 +1,6 @@
 package io.althing.feature.tasks.state;
 
+import io.althing.store.auth.Team;
 import static io.althing.feature.tasks.state.TaskRepetitions.requireSameContent;
 import static io.althing.feature.tasks.state.TaskTables.ACTORS;
 import static io.althing.feature.tasks.state.TaskTables.COMMON;
@@ -77,7 +78,7 @@ public final class TaskModule extends TypedStateMachine<TaskOperation> {
 
     @Override
     protected ModuleResponse execute(TaskOperation operation, Workspace keys) {
-        switch (operation) {
+        switch (PoolIds.stored(keys, operation)) {
             case TaskOperation.Open open -> {
                 return open(open, keys);
             }
@@ -346,10 +347,18 @@ public final class TaskModule extends TypedStateMachine<TaskOperation> {
     }
 
     private static void checkIncarnation(TaskOperation.CheckIncarnation check, Workspace keys) {
-        if (!(ACTORS.get(keys, check.actor()) instanceof Actor actor && isCurrent(actor, check.incarnation()))) {
+        // A team must not confirm the actors of a pool that it cannot use.
+        Team team = keys.featureLevel() < FeatureLevel.THIRD ? null : keys.team();
+        if (PoolIds.actors(keys, check.actor())
+                .filter(actor -> team == null || mayRunIn(keys, team, actor.spec().pool()))
+                .noneMatch(actor -> isCurrent(actor, check.incarnation()))) {
             throw Fencing.STALE_INCARNATION.because("incarnation " + check.incarnation()
                     + " of the actor has ended, so nothing is written: the actor is dead or runs elsewhere");
         }
+    }
+
+    private static boolean mayRunIn(Workspace keys, Team team, String pool) {
+        return toRunIn(pool).stream().allMatch(keys.auth().teams().permissions(team)::includes);
     }
 
     @Override

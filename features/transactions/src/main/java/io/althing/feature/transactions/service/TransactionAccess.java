@@ -1,5 +1,6 @@
 package io.althing.feature.transactions.service;
 
+import java.util.stream.Stream;
 import io.althing.feature.transactions.state.TransactionOperation;
 import io.althing.feature.transactions.state.TransactionReader;
 import io.althing.feature.transactions.state.TransactionRefusal;
@@ -50,14 +51,32 @@ public record TransactionAccess(StateAccess<TransactionRequest> state) {
     }
 
     /// Works like [#write(Caller, boolean, TransactionOperation...)], but returns the whole
-    /// response.
+    /// response. All operations must concern the same transaction.
     public CompletableFuture<TransactionRequest.Done> send(
             Caller caller, boolean isByHand, TransactionOperation... operations) {
-        var request =
-                new TransactionRequest(Objects.requireNonNullElse(caller.user(), ""), isByHand, List.of(operations));
+        String id = operations[0].transaction();
+        if (!lookup(caller).isScoped(id)) {
+            return propose(caller, isByHand, id, List.of(operations));
+        }
+        return lookup(caller)
+                .of(operations[0])
+                .thenCompose(stored -> propose(
+                        caller,
+                        isByHand,
+                        id,
+                        Stream.of(operations).map(each -> each.about(stored)).toList()));
+    }
+
+    public TransactionLookup lookup(Caller caller) {
+        return new TransactionLookup(state, caller);
+    }
+
+    private CompletableFuture<TransactionRequest.Done> propose(
+            Caller caller, boolean isByHand, String id, List<TransactionOperation> operations) {
+        var request = new TransactionRequest(Objects.requireNonNullElse(caller.user(), ""), isByHand, operations);
         return state.write(caller, request, TransactionRequest.Done.class).exceptionallyCompose(failure -> {
             if (RequestErrors.hasReason(failure, TransactionRefusal.NO_SUCH_TRANSACTION)) {
-                refuseForeignId(caller, operations[0].transaction());
+                refuseForeignId(caller, id);
             }
             return CompletableFuture.failedFuture(failure);
         });
@@ -65,6 +84,9 @@ public record TransactionAccess(StateAccess<TransactionRequest> state) {
 
     /// Checks that the id of a new transaction fits the team of its application.
     public void checkNewId(Caller caller, String id, String application) {
+        if (state.teams().isRandomId(id)) {
+            return;
+        }
         try {
             state.teams().checkNewId(caller, "transaction", id, application);
         } catch (IllegalArgumentException e) {
@@ -76,7 +98,7 @@ public record TransactionAccess(StateAccess<TransactionRequest> state) {
 
     /// Refuses an unused id of another team just as a used one, so that no team can probe for ids.
     private void refuseForeignId(Caller caller, String id) {
-        if (state.teams().mayBeForeignId(caller, id)) {
+        if (!lookup(caller).isScoped(id) && state.teams().mayBeForeignId(caller, id)) {
             throw RequestErrors.of(CommandResult.Failure.PERMISSION_DENIED);
         }
     }
@@ -120,9 +142,12 @@ public record TransactionAccess(StateAccess<TransactionRequest> state) {
             List<String> ids,
             Function<TransactionReader, T> read,
             Predicate<T> isComplete) {
-        List<KeyRange> ranges = ids.stream().map(TransactionReader::changesOf).toList();
         Function<KeyspaceView, Observed<T>> observed = keys -> {
-            T result = read.apply(new TransactionReader(keys));
+            var reader = new TransactionReader(keys);
+            T result = read.apply(reader);
+            List<KeyRange> ranges = ids.stream()
+                    .map(id -> TransactionReader.changesOf(lookup(caller).existing(reader, id)))
+                    .toList();
             return new Observed<>(result, isComplete.test(result) ? List.of() : ranges);
         };
         Consumer<T> each = result -> {
@@ -135,12 +160,13 @@ public record TransactionAccess(StateAccess<TransactionRequest> state) {
                 state.observe(caller, ReadPermission.ANY_USER, Consistency.LINEARIZABLE, observed, observer)::close);
     }
 
-    /// Returns a transaction, if the caller may read it.
+    /// Returns a transaction, if the caller may read it. Its id is the stored one: see
+    /// [TransactionLookup].
     ///
     /// @throws RefusalException if there is no such transaction
     /// @throws RequestException if the caller lacks the permission
     public Transaction find(TransactionReader reader, Caller caller, String id) {
-        var transaction = reader.find(id);
+        var transaction = reader.find(lookup(caller).existing(reader, id));
         if (transaction == null) {
             refuseForeignId(caller, id);
             throw TransactionRefusal.NO_SUCH_TRANSACTION.of(id);

@@ -21,6 +21,32 @@ public sealed interface TransactionOperation extends Validated {
     /// Returns the id of the transaction that this changes.
     String transaction();
 
+    /// Returns this operation for another transaction.
+    default TransactionOperation about(String id) {
+        return switch (this) {
+            case Begin each ->
+                new Begin(
+                        id,
+                        each.kind,
+                        each.application,
+                        each.timeoutMillis,
+                        each.retry,
+                        each.check,
+                        each.branches,
+                        each.isSubmitted);
+            case AddBranch each -> new AddBranch(id, each.branch, each.isReported);
+            case ReportTry each -> new ReportTry(id, each.branch, each.isDone, each.answer);
+            case ReplaceInput each -> new ReplaceInput(id, each.branch, each.input);
+            case Decide each -> new Decide(id, each.isCommit, each.reason);
+            case ReportSaga each -> new ReportSaga(id, each.state, each.reason);
+            case ReportCall each -> new ReportCall(id, each.branch, each.direction, each.attempt, each.outcome);
+            case RetryNow each -> new RetryNow(id, each.branch);
+            case Resolve each -> new Resolve(id, each.branch, each.reason, each.isUndo);
+            case EnterBarrier each -> new EnterBarrier(id, each.branch, each.action, each.isUndo);
+            case RunDue each -> each;
+        };
+    }
+
     @Override
     default void validate() {
         Names.check("transaction", transaction());

@@ -1,5 +1,6 @@
 package io.althing.feature.transactions.state;
 
+import io.althing.feature.transactions.state.model.ScopedIds;
 import io.althing.platform.state.Refusal;
 import io.althing.platform.state.Refusal.Kind;
 import io.althing.platform.state.RefusalException;
@@ -66,6 +67,6 @@ public enum TransactionRefusal implements Refusal.Reason {
     /// @param name the name of the transaction, branch or lock that caused it, which is inserted
     ///     into the message
     public RefusalException of(String name) {
-        return because(message.replace("NAME", name));
+        return because(message.replace("NAME", ScopedIds.shown(name)));
     }
 }

@@ -1,5 +1,6 @@
 package io.althing.feature.transactions.state;
 
+import io.althing.feature.transactions.state.model.ScopedIds;
 import io.althing.feature.transactions.state.model.BranchCall;
 import io.althing.feature.transactions.state.model.BranchSpec;
 import io.althing.platform.state.TypedStateMachine;
@@ -84,7 +85,7 @@ public final class TransactionsModule extends TypedStateMachine<TransactionReque
     private static void requireCreated(String id, Workspace keys) {
         var row = TransactionTables.TRANSACTIONS.row(keys, id);
         if (row == null || row.createRevision() != keys.nextRevision()) {
-            throw TransactionRefusal.EXISTS.because("the saga " + id
+            throw TransactionRefusal.EXISTS.because("the saga " + ScopedIds.shown(id)
                     + " was begun before, so the commit has changed nothing: give each saga an id of its own");
         }
     }

@@ -75,7 +75,8 @@ final class GlobalRequests {
     /// changes are already visible.
     CompletableFuture<GlobalCommitResponse> commit(Client client, AbstractGlobalEndRequest request) {
         return decide(client, request.getXid(), true)
-                .thenCompose(_ -> secondPhase.await(request.getXid()))
+                .thenCompose(_ -> log.access().lookup(client.caller()).existing(request.getXid()))
+                .thenCompose(secondPhase::await)
                 .handle((status, failure) -> {
                     var response = new GlobalCommitResponse();
                     if (failure != null) {
@@ -96,7 +97,8 @@ final class GlobalRequests {
 
     CompletableFuture<GlobalRollbackResponse> rollback(Client client, AbstractGlobalEndRequest request) {
         return decide(client, request.getXid(), false)
-                .thenCompose(_ -> secondPhase.await(request.getXid()))
+                .thenCompose(_ -> log.access().lookup(client.caller()).existing(request.getXid()))
+                .thenCompose(secondPhase::await)
                 .handle((status, failure) -> {
                     var response = new GlobalRollbackResponse();
                     return failure == null ? ended(response, status) : undecided(response, failure);
@@ -162,9 +164,10 @@ final class GlobalRequests {
 
     CompletableFuture<GlobalStatusResponse> status(Client client, AbstractGlobalEndRequest request) {
         return log.read(client, reader -> {
-                    Transaction transaction = reader.find(request.getXid());
+                    Transaction transaction =
+ reader.find(log.access().lookup(client.caller()).existing(reader, request.getXid()));
                     return transaction != null && log.access().mayRead(client.caller(), transaction)
-                            ? SeataStatuses.of(transaction, reader.mostFailures(request.getXid()))
+                            ? SeataStatuses.of(transaction, reader.mostFailures(transaction.id()))
                             : GlobalStatus.Finished;
                 })
                 .handle((status, failure) -> {

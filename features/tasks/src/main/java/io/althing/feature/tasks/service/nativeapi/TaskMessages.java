@@ -1,5 +1,6 @@
 package io.althing.feature.tasks.service.nativeapi;
 
+import io.althing.feature.tasks.state.PoolIds;
 import io.althing.api.mapping.Mapping;
 import io.althing.api.v1.ActorDefinition;
 import io.althing.api.v1.PlacementDefinition;
@@ -92,7 +93,7 @@ final class TaskMessages {
                 .all()
                 .scan(keys)
                 .filter(row -> !row.value().isLost() && row.value().pool().equals(pool))
-                .forEach(row -> view.addNodes(node(row.key(), row.value().offer())));
+                .forEach(row -> view.addNodes(node(PoolIds.shown(row.key(), pool), row.value().offer())));
         TaskTables.JOBS
                 .all()
                 .scan(keys)
@@ -127,15 +128,19 @@ final class TaskMessages {
     }
 
     private static TaskActor actor(String id, Actor actor) {
-        var message = ACTOR.apply(actor).toBuilder();
-        message.getDefinitionBuilder().setId(id);
+        ActorSpec spec = actor.spec();
+        var message = ACTOR.apply(actor).toBuilder().setNode(PoolIds.shown(actor.node(), spec.pool()));
+        message.getDefinitionBuilder()
+                .setId(PoolIds.shown(id, spec.pool()))
+                .setGroup(PoolIds.shown(spec.group(), spec.pool()))
+                .setPreferredNode(PoolIds.shown(spec.preferredNode(), spec.pool()));
         return message.build();
     }
 
     private static TaskPlacementGroup group(String id, Group group) {
         GroupSpec spec = group.spec();
         var definition = PlacementDefinition.newBuilder()
-                .setId(id)
+                .setId(PoolIds.shown(id, spec.pool()))
                 .setPool(TaskPools.nameOf(spec.pool()))
                 .setJob(spec.job())
                 .setNamespace(spec.namespace())
@@ -147,7 +152,7 @@ final class TaskMessages {
                         ResourceBundle.newBuilder().putAllResources(amounts(bundle.resources()))));
         return TaskPlacementGroup.newBuilder()
                 .setDefinition(definition)
-                .addAllNodes(group.isPlaced() ? group.nodes() : List.of())
+                .addAllNodes(group.isPlaced() ? group.nodes().stream().map(node -> PoolIds.shown(node, spec.pool())).toList() : List.of())
                 .setRemoved(group.endedRevision() != 0)
                 .build();
     }

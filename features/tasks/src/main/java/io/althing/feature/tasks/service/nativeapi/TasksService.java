@@ -1,5 +1,6 @@
 package io.althing.feature.tasks.service.nativeapi;
 
+import io.althing.feature.tasks.state.PoolIds;
 import static io.althing.platform.authentication.AuthenticationInterceptor.currentCaller;
 import static io.althing.platform.grpc.UnaryResponses.respond;
 
@@ -83,7 +84,9 @@ public final class TasksService extends TasksGrpc.TasksImplBase {
     }
 
     private String newId(String what, String id, String requestedPool) {
-        state.teams().checkNewId(currentCaller(), what, id, pool(requestedPool));
+        if (!state.teams().isRandomId(id)) {
+            state.teams().checkNewId(currentCaller(), what, id, pool(requestedPool));
+        }
         return id;
     }
 
@@ -199,9 +202,10 @@ public final class TasksService extends TasksGrpc.TasksImplBase {
             String pool = pool(request.getPool());
             return state.read(currentCaller(), toRun(pool), keys -> {
                 var response = ActorCreation.newBuilder();
-                if (TaskTables.ACTORS.get(keys, request.getActor()) instanceof TaskTables.Actor actor
+                String id = PoolIds.ofActor(keys, request.getActor(), pool);
+                if (TaskTables.ACTORS.get(keys, id) instanceof TaskTables.Actor actor
                         && actor.spec().pool().equals(pool)
-                        && TaskTables.CREATIONS.get(keys, request.getActor()) instanceof TaskTables.Creation found) {
+                        && TaskTables.CREATIONS.get(keys, id) instanceof TaskTables.Creation found) {
                     response.setCreation(ByteString.copyFrom(found.creation().array()));
                 }
                 return response.build();

@@ -1,5 +1,6 @@
 package io.althing.feature.transactions.service.http;
 
+import io.althing.feature.transactions.state.model.ScopedIds;
 import io.althing.feature.transactions.service.CallOutcomes;
 import io.althing.feature.transactions.service.ParticipantCaller;
 import io.althing.feature.transactions.state.model.CallOutcome;
@@ -49,7 +50,7 @@ public record HttpCaller(HttpConnections connections) implements ParticipantCall
                 .set(HttpHeaderNames.HOST, uri.getPort() < 0 ? uri.getHost() : uri.getHost() + ":" + uri.getPort())
                 .set(HttpHeaderNames.USER_AGENT, "Althing")
                 .set(HttpHeaderNames.CONTENT_LENGTH, input.length())
-                .set("Althing-Transaction", encoded(dueCall.transaction()))
+                .set("Althing-Transaction", encoded(ScopedIds.shown(dueCall.transaction())))
                 .set("Althing-Began", dueCall.beganMillis())
                 .set("Althing-Kind", word(dueCall.kind()))
                 .set("Althing-Direction", word(dueCall.direction()))

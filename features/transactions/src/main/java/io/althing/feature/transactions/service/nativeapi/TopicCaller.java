@@ -1,5 +1,6 @@
 package io.althing.feature.transactions.service.nativeapi;
 
+import io.althing.feature.transactions.state.model.ScopedIds;
 import io.althing.feature.messaging.service.MessagingAccess;
 import io.althing.feature.messaging.state.MessagingOperation;
 import io.althing.feature.messaging.state.MessagingResponse.Published;
@@ -98,10 +99,11 @@ final class TopicCaller implements ParticipantCaller {
     /// Returns the id of the message. Consumers detect duplicates by this id, so each step of a
     /// saga gets its own.
     private static String id(DueCall due) {
+        String transaction = ScopedIds.shown(due.transaction());
         if (due.kind() == TransactionKind.MESSAGE) {
-            return due.transaction();
+            return transaction;
         }
-        String id = due.transaction() + "/" + due.branch();
+        String id = transaction + "/" + due.branch();
         return id.length() <= Message.TEXT_LENGTH_MAX
                 ? id
                 : UUID.nameUUIDFromBytes(id.getBytes(StandardCharsets.UTF_8)).toString();

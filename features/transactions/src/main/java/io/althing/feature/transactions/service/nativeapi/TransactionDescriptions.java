@@ -49,7 +49,7 @@ record TransactionDescriptions(TransactionAccess access, TransactionReader reade
         var transaction = access.find(reader, caller, id);
         var branches = new ArrayList<BranchDescription>();
         var dataBytes = new AtomicLong();
-        reader.forEachBranch(id, each -> {
+        reader.forEachBranch(transaction.id(), each -> {
             boolean withData = dataBytes.addAndGet(dataBytes(each)) <= DATA_BYTES_MAX;
             branches.add(describe(
                     each, transaction.retry(), withData || each.spec().name().equals(whole)));

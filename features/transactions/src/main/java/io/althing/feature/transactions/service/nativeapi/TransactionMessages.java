@@ -1,5 +1,6 @@
 package io.althing.feature.transactions.service.nativeapi;
 
+import io.althing.feature.transactions.state.model.ScopedIds;
 import io.althing.api.mapping.Mapping;
 import io.althing.api.v1.BeginTransactionRequest;
 import io.althing.api.v1.ParticipantAnswer;
@@ -197,7 +198,7 @@ final class TransactionMessages {
     static TransactionSummary summary(Transaction transaction) {
         var retry = transaction.retry();
         var summary = TransactionSummary.newBuilder()
-                .setId(transaction.id())
+                .setId(ScopedIds.shown(transaction.id()))
                 .setKind(KIND.apply(transaction.kind()))
                 .setState(STATE.apply(transaction.state()))
                 .setApplication(transaction.application())
@@ -225,7 +226,7 @@ final class TransactionMessages {
     static ParticipantCall message(DueCall due, long call, int timeoutMillis) {
         var message = ParticipantCall.newBuilder()
                 .setCall(call)
-                .setTransaction(due.transaction())
+                .setTransaction(ScopedIds.shown(due.transaction()))
                 .setBeganMillis(due.beganMillis())
                 .setBranch(due.branch())
                 .setKind(KIND.apply(due.kind()))

@@ -87,7 +87,15 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
         var committed = new CommittedSagas((caller, steps) -> changes.checkTargets(caller, steps, null));
         context.provide(SagaStarts.class, (caller, sagas) -> {
             sagas.forEach(saga -> access.checkNewId(caller, saga.getId(), saga.getApplication()));
-            return committed.command(caller, sagas);
+            var stored = sagas.stream()
+                    .map(saga -> access.lookup(caller)
+                            .ofNew(saga.getId())
+                            .thenApply(id -> saga.toBuilder().setId(id).build()))
+                    .toList();
+            return CompletableFuture.allOf(stored.toArray(CompletableFuture<?>[]::new))
+                    .thenCompose(_ -> committed.command(
+                            caller,
+                            stored.stream().map(CompletableFuture::resultNow).toList()));
         });
         var http = new HttpConnections(addresses, context.outboundThreads());
         var grpc = new GrpcCaller(addresses, false);
@@ -228,8 +236,8 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
                             waiting,
                             caller,
                             TransactionAccess.toRead(found),
-                            id,
-                            log -> isOver(log.find(id)),
+                            found.id(),
+                            log -> isOver(log.find(found.id())),
                             isOver -> {
                                 if (isOver) {
                                     respond.accept(Consistency.SERIALIZABLE);
