@@ -135,7 +135,13 @@ final class RolesService extends RolesGrpc.RolesImplBase {
             RequestErrors.throwIfFailed(store.authorizer().checkRoot(caller));
             var response = ListBroadPermissionsResponse.newBuilder();
             for (UserRole role : store.auth().roles().values()) {
-                if (!role.name().equals(UserRole.ROOT)) {
+                if (role.derivation() != null) {
+                    // One remedy narrows all permissions of a derived role, so one example is enough.
+                    store.auth().derivedRoles().permissionsOf(role).stream()
+                            .filter(each -> !prefixedFeatures(each).isEmpty())
+                            .limit(1)
+                            .forEach(each -> addIfBroad(response, role.name(), each));
+                } else if (!role.name().equals(UserRole.ROOT)) {
                     role.rangePermissions().forEach(each -> addIfBroad(response, role.name(), each));
                 }
             }
@@ -143,8 +149,12 @@ final class RolesService extends RolesGrpc.RolesImplBase {
         });
     }
 
+    private List<String> prefixedFeatures(RangePermission permission) {
+        return permission.features().isEmpty() ? features.prefixedIn(permission.range()) : List.of();
+    }
+
     private void addIfBroad(ListBroadPermissionsResponse.Builder response, String role, RangePermission permission) {
-        List<String> prefixed = permission.features().isEmpty() ? features.prefixedIn(permission.range()) : List.of();
+        List<String> prefixed = prefixedFeatures(permission);
         if (prefixed.isEmpty()) {
             return;
         }

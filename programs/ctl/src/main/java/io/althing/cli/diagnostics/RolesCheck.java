@@ -12,7 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/// Reports the permissions that reach further than they appear to, because they name no feature.
+/// Reports the permissions that reach further than they appear to, because they name no feature,
+/// and the roles that let a team choose shared ids.
 final class RolesCheck {
     private static final String CHECK = "roles";
 
@@ -22,6 +23,17 @@ final class RolesCheck {
     private static final String ADVICE = "grant each such permission again, for only the features that its users need:"
             + " `ctl role grant-permission ROLE PERMISSION --feature FEATURE`. `ctl role features` lists the names"
             + " of each feature";
+
+    private static final String CONSUL_PREFIX = "consul-rules@";
+
+    private static final String CONSUL_ADVICE = "such a role is from an earlier version, and stands for the policies"
+            + " of some of Consul's tokens. Run `consul acl token update -accessor-id ID` for each older token";
+
+    /// A role with this prefix lets a team choose ids and ports that are unique among all teams.
+    private static final String SHARED_IDS_PREFIX = "shared-ids-of-";
+
+    private static final String SHARED_IDS_ADVICE = "let the team choose no node ports or cluster IPs, and begin"
+            + " the ids of its instances with its name. Then run `ctl role delete ROLE`";
 
     private RolesCheck() {}
 
@@ -33,8 +45,10 @@ final class RolesCheck {
     static List<Finding> of(Access access) {
         var cluster = Finding.about(CHECK, "cluster");
         Access.BroadPermissions broad;
+        List<String> roles;
         try {
             broad = access.broadPermissions().await();
+            roles = access.roles().await();
         } catch (AccessDeniedException | AuthenticationException _) {
             // Other users may run `doctor` too, and must be able to get a result without warnings.
             return List.of(cluster.ok("they were not checked, because only root may read them"));
@@ -48,8 +62,12 @@ final class RolesCheck {
                     .warning(
                             "its permission `" + arguments(each.permission()) + "` reaches the features "
                                     + String.join(", ", each.reachedFeatures()),
-                            ADVICE));
+                            each.role().startsWith(CONSUL_PREFIX) ? CONSUL_ADVICE : ADVICE));
         }
+        roles.stream()
+                .filter(role -> role.startsWith(SHARED_IDS_PREFIX))
+                .forEach(role -> findings.add(Finding.about(CHECK, role)
+                        .warning("it lets a team confirm or take the ports and ids of others", SHARED_IDS_ADVICE)));
         if (broad.omitted() > 0) {
             findings.add(cluster.warning(broad.omitted() + " further permissions reach several features", ADVICE));
         }

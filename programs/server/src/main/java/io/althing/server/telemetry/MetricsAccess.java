@@ -41,6 +41,9 @@ public final class MetricsAccess {
                     + " success type url version")
             .split(" ", -1));
 
+    /// In these samples, the label `name` has a name that root has chosen.
+    private static final Pattern NAMED_BY_ROOT = Pattern.compile("althing_migration_\\w+\\{");
+
     private static final Pattern FAMILY = Pattern.compile("(?:# \\w+ )?(\\w+)");
     private static final Pattern LABEL = Pattern.compile("[{,](\\w+)=\"");
     /// How long to wait for a login before only the public metrics are shown. A member without a
@@ -130,7 +133,7 @@ public final class MetricsAccess {
 
     private static boolean isPublic(String line) {
         return line.startsWith("#")
-                || LABEL.matcher(line).results().allMatch(label -> PUBLIC_LABELS.contains(label.group(1)));
+                || !NAMED_BY_ROOT.matcher(line).lookingAt() && LABEL.matcher(line).results().allMatch(label -> PUBLIC_LABELS.contains(label.group(1)));
     }
 
     /// Returns the name of the metric in a sample, or in a line with its help text or type.

@@ -74,7 +74,7 @@ record RoutedKeys(ShardRouter router) implements TransactedKeys {
     @Override
     public long commit(CommitKeysRequest request, TimeLimit time) {
         try {
-            return new ShardedCommit(router, request).run();
+            return new ShardedCommit(router, request).run(time);
         } catch (AlthingException e) {
             if (KeyFailures.has(e, "STALE_MAP")) {
                 router.refresh(time, Integer.MAX_VALUE);

@@ -1,5 +1,7 @@
 package io.althing.client.keys;
 
+import io.althing.client.error.AlthingException;
+import java.util.concurrent.TimeUnit;
 import com.google.protobuf.ByteString;
 import io.althing.api.v1.FinishShardRequest;
 import io.althing.api.v1.KeyTransactionId;
@@ -29,7 +31,14 @@ final class ShardRouter {
     /// @param next the first key of the remaining range; empty if nothing remains
     record Route(ClusterCalls cluster, ByteString end, ByteString next) {}
 
+    /// A timestamp of the home cluster, and the local time at which it has arrived.
+    private record Issued(long timestamp, long nanos) {}
+
+    /// The number of low bits of a timestamp that are a counter. The higher bits are milliseconds.
+    private static final int COUNTER_BITS = 16;
+
     final ClusterCalls home;
+    private volatile Issued lastIssued = new Issued(0, 0);
     private volatile @Nullable ShardMap cached;
 
     ShardRouter(KeysNetwork network) {
@@ -137,6 +146,27 @@ final class ShardRouter {
     }
 
     ShardTimestamp timestamp() {
-        return home.prepare(ShardsGrpc.getTimestampMethod(), ShardsRequest.getDefaultInstance());
+        ShardTimestamp now = home.prepare(ShardsGrpc.getTimestampMethod(), ShardsRequest.getDefaultInstance());
+        lastIssued = new Issued(now.getTimestamp(), home.network().nanoTime());
+        return now;
+    }
+
+    /// Waits until new snapshots include a commit whose timestamp a further cluster has chosen. That
+    /// cluster goes by the timestamps that its clients have sent, and one of them may be ahead of the
+    /// home cluster. Usually the elapsed time shows that this is not so, and no request is needed.
+    void awaitVisible(long commit, TimeLimit time) {
+        Issued last = lastIssued;
+        long elapsedMillis = TimeUnit.NANOSECONDS.toMillis(home.network().nanoTime() - last.nanos());
+        if (commit <= last.timestamp() + 1
+                || commit >> COUNTER_BITS < (last.timestamp() >> COUNTER_BITS) + elapsedMillis) {
+            return;
+        }
+        try {
+            for (int attempt = 0; timestamp().getTimestamp() < commit && time.leftMillis() > 0; attempt++) {
+                time.pause(attempt);
+            }
+        } catch (AlthingException e) {
+            // The commit has succeeded, so it must not be reported as failed.
+        }
     }
 }

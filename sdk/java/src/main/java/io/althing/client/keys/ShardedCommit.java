@@ -70,7 +70,7 @@ final class ShardedCommit {
     }
 
     /// Performs the commit, and returns its timestamp.
-    long run() {
+    long run(TimeLimit time) {
         List<ClusterCalls> writers = parts.entrySet().stream()
                 .filter(part -> part.getValue().getWritesCount() > 0)
                 .map(Map.Entry::getKey)
@@ -82,8 +82,12 @@ final class ShardedCommit {
         ClusterCalls primary = writers.get(0);
         if (parts.size() == 1) {
             CommitKeysRequest request = partOf(primary).build();
-            return pastLocks(primary, primary.commit(request), () -> primary.commit(request))
+            long revision = pastLocks(primary, primary.commit(request), () -> primary.commit(request))
                     .getRevision();
+            if (!primary.endpoints().isEmpty()) {
+                router.awaitVisible(revision, time);
+            }
+            return revision;
         }
         List<ClusterCalls> secondaries = writers.subList(1, writers.size());
         long timestamp;

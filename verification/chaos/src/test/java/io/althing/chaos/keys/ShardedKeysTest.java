@@ -1,5 +1,7 @@
 package io.althing.chaos.keys;
 
+import io.althing.api.v1.ReadKeysRequest;
+import com.google.protobuf.ByteString;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -84,6 +86,23 @@ class ShardedKeysTest {
     private static String get(String key) {
         return althing.shards()
                 .transact(tx -> tx.get(key).map(found -> found.value().utf8()).orElse("none"));
+    }
+
+    /// A team can do the same if the clock of the second cluster is ahead by that much.
+    @Test
+    void aCommitIsVisibleAlsoIfAnotherClientHasMovedTheTimestampsOfItsClusterAhead() {
+        put("before", "visible");
+        long aheadMillis = second.member(0).clusterClock().millis() + 1_000;
+        try (Althing other = second.connect()) {
+            KeysNetwork network = other.shards().network();
+            var read = ReadKeysRequest.newBuilder()
+                    .setKey(ByteString.copyFromUtf8("visible"))
+                    .setSharded(true)
+                    .setSnapshot(aheadMillis << 16);
+            network.await(network.send(List.of(), KeyTransactionsGrpc.getReadMethod(), read.build(), RetryMode.WRITE));
+        }
+        put("after", "visible");
+        assertThat(get("visible")).isEqualTo("after");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.althing.feature.keys.service;
 
+import io.althing.feature.keys.state.PrivateIds;
 import static io.althing.feature.keys.service.KeysMessages.id;
 import static io.althing.feature.keys.service.KeysMessages.wire;
 
@@ -155,7 +156,7 @@ record KeyTransactionMethods(KeysReplica replica, KeysRequests requests) {
                         ReadPermission.ANY_USER,
                         Consistency.SERIALIZABLE,
                         keys -> LockKeyResponse.newBuilder()
-                                .setGranted(transaction.equals(KeysTables.HOLDERS.get(keys, name)))
+                                .setGranted(PrivateIds.ofLocks(keys, transaction, userOf(caller)).equals(KeysTables.HOLDERS.get(keys, name)))
                                 .setSnapshot(name.isSharded() ? 0 : keys.revision())
                                 .build()));
     }

@@ -64,6 +64,11 @@ public final class KeyOutcomes {
                 || find(keys, transaction, user) != null;
     }
 
+    /// Returns whether an outcome is stored for exactly this user.
+    static boolean isRecordedFor(KeyspaceView keys, TxId transaction, String user) {
+        return KeysTables.OUTCOMES.contains(keys, new KeysTables.OutcomeKey(forgetMillis(transaction), transaction, user));
+    }
+
     /// Returns whether two users may act on each other's transactions.
     static boolean areSame(String user, String other) {
         return user.equals(other) || user.equals(ANYONE) || other.equals(ANYONE);

@@ -1,5 +1,6 @@
 package io.althing.feature.keys.state;
 
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.platform.state.Timer;
 import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.auth.RangePermission;
@@ -39,7 +40,7 @@ public final class KeysModule extends TypedStateMachine<KeysOperation> {
 
     @Override
     protected ModuleResponse execute(KeysOperation operation, Workspace keys) {
-        return switch (operation) {
+        return switch (PrivateIds.stored(keys, operation)) {
             case KeysOperation.TakeLock request -> KeyLocks.take(keys, request);
             case KeysOperation.CommitOrdinary commit -> OrdinaryCommit.apply(keys, commit);
             case KeysOperation.RollBack(var transaction, var caller) -> {
@@ -64,6 +65,13 @@ public final class KeysModule extends TypedStateMachine<KeysOperation> {
             case KeysOperation.CountConflicts(var counts) -> done(() -> ConflictTallies.add(keys, counts));
             case KeysOperation.CleanUp() -> done(() -> cleanUp(keys));
         };
+    }
+
+    @Override
+    public void featureLevelRaised(int oldLevel, Workspace keys) {
+        if (oldLevel < FeatureLevel.THIRD) {
+            Deletions.separateTeams(keys);
+        }
     }
 
     private static KeysResponse done(Runnable change) {

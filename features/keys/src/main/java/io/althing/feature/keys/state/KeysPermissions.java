@@ -1,5 +1,6 @@
 package io.althing.feature.keys.state;
 
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.auth.PermissionSpace;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.data.Bytes;
@@ -46,9 +47,10 @@ public final class KeysPermissions {
 
     /// Returns the permissions that a caller needs to commit or roll back a transaction. If the
     /// transaction has locked sharded keys for its commit, the outcome also decides those writes,
-    /// so the caller must be allowed to write [#PROTOCOL]. Otherwise no permission is needed.
+    /// so the caller must be allowed to write [#PROTOCOL]. Otherwise no permission is needed. From
+    /// feature level 3 on, [PrivateIds] checks this, because only it knows the stored id.
     static List<RangePermission> toDecide(KeyspaceView keys, TxId transaction) {
-        return KeysTables.PREWRITERS.where(transaction).isEmpty(keys)
+        return keys.featureLevel() >= FeatureLevel.THIRD || KeysTables.PREWRITERS.where(transaction).isEmpty(keys)
                 ? List.of()
                 : RangePermission.writing(List.of(PROTOCOL));
     }

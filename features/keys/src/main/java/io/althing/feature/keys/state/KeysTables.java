@@ -123,7 +123,7 @@ public final class KeysTables {
     /// Records deletions of ordinary keys, with one row for each hash bucket. The revision of a row
     /// is that of the last deletion by a transaction of any key in the bucket.
     static final Table<Integer, Empty> DELETIONS = Table.ofKeys(7, "deletions", Integer.class)
-            .retention(Retention.limitedTo(OrdinaryCommit.DELETION_ROWS, "Keys share the rows by their hash.")
+            .retention(Retention.ownedByUsers("Keys share 4,096 rows by their hash. Each team has 1,024 further rows.")
                     .harmlessBecause("At worst, a transaction meets a needless conflict, and is retried."));
 
     public static final Table<KeyName, Tally> CONFLICTS = Table.of(8, "conflicts", KeyName.class, Tally.class)

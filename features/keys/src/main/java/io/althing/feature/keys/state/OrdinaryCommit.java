@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 /// which makes it serializable.
 
 final class OrdinaryCommit {
-    static final int DELETION_ROWS = 4_096;
 
     private OrdinaryCommit() {}
 
@@ -49,7 +48,7 @@ final class OrdinaryCommit {
         if (changedRead(keys, commit.reads(), commit.snapshot()) instanceof Bytes key) {
             return new KeysResponse.Conflict(new KeyName(false, key), false);
         }
-        commit.deletes().forEach(key -> KeysTables.DELETIONS.add(keys, rowOf(key)));
+        commit.deletes().forEach(key -> Deletions.record(keys, key));
         if (ownsLocks) {
             KeyLocks.release(keys, commit.transaction());
         }
@@ -62,12 +61,7 @@ final class OrdinaryCommit {
     /// hash bucket.
     private static long lastChange(Workspace keys, Bytes key) {
         long revision = revisionOf(keys, key);
-        var deletion = revision == 0 ? KeysTables.DELETIONS.row(keys, rowOf(key)) : null;
-        return deletion == null ? revision : deletion.modRevision();
-    }
-
-    private static int rowOf(Bytes key) {
-        return Math.floorMod(Arrays.hashCode(key.array()), DELETION_ROWS);
+        return revision == 0 ? Deletions.revisionOf(keys, key) : revision;
     }
 
     private static long revisionOf(Workspace keys, Bytes key) {

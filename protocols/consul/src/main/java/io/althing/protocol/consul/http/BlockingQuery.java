@@ -27,13 +27,13 @@ public record BlockingQuery(
         Function<KeyspaceView, ApiResponse> read,
         Predicate<ReadPermissions> showsRevision) {
 
-    /// Creates a query whose revision the users of teams do not see.
+    /// Creates a query whose revision needs [ReadPermissions#seesRevisionOf] for all but keys.
     public BlockingQuery(
             TypedStateMachine<?> stateMachine,
             Function<KeyspaceView, KeyRange> range,
             ToLongFunction<KeyspaceView> index,
             Function<KeyspaceView, ApiResponse> read) {
-        this(stateMachine, range, index, read, permissions -> !permissions.isInTeam());
+        this(stateMachine, range, index, read, permissions -> permissions.seesRevisionOf("service/", "node/", "session/", "query/"));
     }
     /// Creates a query with a fixed range of keys.
     public BlockingQuery(

@@ -1,5 +1,6 @@
 package io.althing.protocol.consul.http;
 
+import java.util.stream.Stream;
 import io.althing.platform.read.ReadPermission;
 import io.althing.store.auth.Caller;
 import io.althing.store.command.Authorizer;
@@ -35,6 +36,19 @@ public final class ReadPermissions {
         return authorizer.isInTeam(caller);
     }
 
+    /// Returns whether the caller may see the revision of a list, which shows when any of its items
+    /// changes. In a cluster with teams, it must be in no team, and be allowed to read all the items.
+    ///
+    /// @param prefixes the beginnings of the names in the list
+    public boolean seesRevisionOf(String... prefixes) {
+        return !authorizer.separatesTeams()
+                || !isInTeam() && Stream.of(prefixes).map(Bytes::utf8).allMatch(this::allowsAllOf);
+    }
+
+    public boolean separatesTeams() {
+        return authorizer.separatesTeams();
+    }
+
     /// Returns whether a name must look as if it did not exist. That holds for a user of a team who
     /// may neither read nor write it.
     public boolean hides(Bytes name) {
@@ -52,9 +66,9 @@ public final class ReadPermissions {
     }
 
     /// Returns the response, with the header `X-Consul-Results-Filtered-By-ACLs` added if [#allows]
-    /// has denied anything. A team never gets it, because it would show which data other teams
-    /// have.
+    /// has denied anything. A cluster with teams never sends it, because it would show that a team
+    /// has data.
     public ApiResponse mark(ApiResponse response) {
-        return hasDenied && !isInTeam() ? response.with("X-Consul-Results-Filtered-By-ACLs", "true") : response;
+        return hasDenied && !separatesTeams() ? response.with("X-Consul-Results-Filtered-By-ACLs", "true") : response;
     }
 }

@@ -85,7 +85,7 @@ final class KvReads {
         call.answer(
                 new KeyScope(true, prefix),
                 query.showingRevisionIf(permissions ->
-                        !permissions.isInTeam() || permissions.allowsAllOf(ConsulView.nameOfKey(prefix))));
+                        !permissions.separatesTeams() || permissions.allowsAllOf(ConsulView.nameOfKey(prefix))));
     }
 
     private static ApiResponse entry(ApiCall call, ConsulView view) {

@@ -1,5 +1,6 @@
 package io.althing.protocol.consul.registry;
 
+import io.althing.store.module.AsciiCase;
 import io.althing.feature.registry.service.RegistrationRules;
 import io.althing.feature.registry.state.RegistryOperation;
 import io.althing.feature.registry.state.RegistryRequest;
@@ -61,9 +62,11 @@ public final class RegistrationPermissions {
                 // An agent's token counts only for the agent's own node. It may also write other nodes, but that is
                 // meant only for reporting that they have failed.
                 if (!node.equals(call.otherAgent()) || !call.mayWrite(agent, RegistryView.nodeName(node))) {
+                    // The stored spelling of a node would confirm it.
+                    String shown = call.permissions().isInTeam() ? AsciiCase.lower(node) : node;
                     throw new ApiException(
                             403,
-                            "Permission denied: this needs WRITE for " + RegistryView.nodeName(node)
+                            "Permission denied: this needs WRITE for " + RegistryView.nodeName(shown)
                                     + ". Or register at the node's agent, whose --token must have it");
                 }
             }

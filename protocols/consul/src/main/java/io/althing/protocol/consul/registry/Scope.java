@@ -22,7 +22,7 @@ public record Scope(
         Predicate<ReadPermissions> showsRevision) {
 
     private Scope(Function<RegistryView, KeyRange> range, ToLongFunction<RegistryView> revision) {
-        this(range, revision, permissions -> !permissions.isInTeam());
+        this(range, revision, permissions -> permissions.seesRevisionOf("service/", "node/"));
     }
 
     public static final Scope NODES = new Scope(_ -> RegistryView.changesOfNodes(), RegistryView::revisionOfNodes);
@@ -72,7 +72,7 @@ public record Scope(
                 view -> view.revisionOfNode(view.spellingOfNode(name)),
                 // A user who may write the node in any spelling may also write it in lower case.
                 permissions ->
-                        !permissions.isInTeam() && permissions.allows(RegistryView.nodeName(AsciiCase.lower(name))));
+                        permissions.seesRevisionOf("service/", "node/") && permissions.allows(RegistryView.nodeName(AsciiCase.lower(name))));
     }
 
     private static long revisionOfInstances(RegistryView view) {

@@ -186,7 +186,7 @@ public final class AclWriter {
     private void store(AclToken token, long lease) {
         TOKENS.put(keys, token.accessor(), token, lease);
         String role = token.links().roleName();
-        if (!GRANTS.contains(keys, role) || !roles.containsKey(role)) {
+        if (!GRANTS.contains(keys, role) || !roles.containsKey(role) || lacksFeatures(role)) {
             GRANTS.put(keys, role, token.links());
             grant(role, token.links());
         }
@@ -203,6 +203,13 @@ public final class AclWriter {
                 users.remove(name);
             }
         }
+    }
+
+    /// Returns whether a role is from below feature level 3, and can now be restricted to its features.
+    private boolean lacksFeatures(String role) {
+        return keys.featureLevel() >= FeatureLevel.THIRD
+                && PERMISSIONS.get(keys, role) instanceof RolePermissions stored
+                && !stored.hasFeatures();
     }
 
     public void deleteToken(UUID accessor) {

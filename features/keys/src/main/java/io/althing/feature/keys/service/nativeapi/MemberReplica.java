@@ -1,5 +1,8 @@
 package io.althing.feature.keys.service.nativeapi;
 
+import io.althing.feature.keys.state.KeysPermissions;
+import io.althing.store.cluster.FeatureLevel;
+import io.althing.feature.keys.state.PrivateIds;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.feature.keys.service.KeysReplica;
 import io.althing.feature.keys.state.ConflictTallies;
@@ -117,9 +120,12 @@ public final class MemberReplica implements KeysReplica, MetricsSource {
                 caller,
                 ReadPermission.ANY_USER,
                 Consistency.SERIALIZABLE,
-                keys -> Observed.of(
-                        KeysTables.WAITS.contains(keys, transaction),
-                        KeysTables.WAITS.where(transaction).range()),
+                keys -> {
+                    TxId stored = PrivateIds.ofLocks(keys, transaction, userOf(caller));
+                    return Observed.of(
+                            KeysTables.WAITS.contains(keys, stored),
+                            KeysTables.WAITS.where(stored).range());
+                },
                 Observer.of(
                         isWaiting -> {
                             if (!isWaiting) {
@@ -183,14 +189,14 @@ public final class MemberReplica implements KeysReplica, MetricsSource {
         if (bytesMax <= 0 || usage.liveBytes() < bytesMax) {
             return CompletableFuture.completedFuture(null);
         }
-        String user = Objects.requireNonNullElse(caller.user(), KeyOutcomes.ANYONE);
+        String user = userOf(caller);
         long account = store.auth().isEnabled() ? store.auth().permissions(user).account() : 0;
         long storedBytes = account == 0 ? Long.MAX_VALUE : store.usage().bytesOfAccount(account, usage.keyspace());
         return read(
                         caller,
                         ReadPermission.ANY_USER,
                         Consistency.LINEARIZABLE,
-                        keys -> KeyOutcomes.isKnown(keys, transaction, user) ? 0 : KeyOutcomes.count(keys))
+                        keys -> isKnown(keys, caller, transaction) ? 0 : KeyOutcomes.count(keys))
                 .thenAccept(outcomes -> {
                     long ownBytes = Math.min(storedBytes, outcomes * (OUTCOME_BYTES + user.length()));
                     // A user with few outcomes goes on even if sharded keys have filled the quota.
@@ -202,6 +208,20 @@ public final class MemberReplica implements KeysReplica, MetricsSource {
                                 CommandResult.Failure.FEATURE_FULL.name());
                     }
                 });
+    }
+
+    private static String userOf(Caller caller) {
+        return Objects.requireNonNullElse(caller.user(), KeyOutcomes.ANYONE);
+    }
+
+    /// Returns whether a transaction has locks or an outcome that the caller may know of.
+    private boolean isKnown(KeyspaceView keys, Caller caller, TxId transaction) {
+        String user = userOf(caller);
+        boolean sharesIds = featureLevel() < FeatureLevel.THIRD
+                || state.teams().ofCaller(caller) == null
+                || state.mayRead(caller, ReadPermission.toWrite(KeysPermissions.PROTOCOL));
+        return sharesIds && KeyOutcomes.isKnown(keys, transaction, user)
+                || KeyOutcomes.isKnown(keys, PrivateIds.of(transaction, user), user);
     }
 
     @Override
