@@ -170,7 +170,8 @@ final class KeyApplier {
     }
 
     private @Nullable Failure checkLease(Command.Put put) {
-        if (put.lease() != 0 && (!pendingState.leases().hasClientLease(put.lease()) || modules.isConcealed(put.lease()))) {
+        if (put.lease() != 0
+                && (!pendingState.leases().hasClientLease(put.lease()) || modules.isConcealed(put.lease()))) {
             return Failure.LEASE_NOT_FOUND;
         }
         return null;

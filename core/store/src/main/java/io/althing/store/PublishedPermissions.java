@@ -1,9 +1,9 @@
 package io.althing.store;
 
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.auth.DerivedRoles;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.UserPermissions;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
 import io.althing.store.command.ModulePermissions;
 import io.althing.store.module.StateMachineModule;

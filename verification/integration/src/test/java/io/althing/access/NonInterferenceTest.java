@@ -274,8 +274,9 @@ class NonInterferenceTest {
         Set<TeamRequest> reported = new HashSet<>();
         alone.replies.forEach((sent, reply) -> {
             boolean isShop = team.equals("shop");
-            boolean isRefusedCommit = COMMIT_ACROSS_CLUSTERS.matcher(sent.request()).matches()
-                    && !both.replies.get(sent).isOk();
+            boolean isRefusedCommit =
+                    COMMIT_ACROSS_CLUSTERS.matcher(sent.request()).matches()
+                            && !both.replies.get(sent).isOk();
             boolean isListOfRoot =
                     sent.client() == Client.VICTIM && sent.line().kind().equals("lists");
             if (sent.client().isOfShop() == isShop

@@ -1,6 +1,5 @@
 package io.althing.access;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.cli.CliRunner;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What was allowed below feature level 3 keeps working, and `doctor` says how to end it.
@@ -78,7 +78,8 @@ class OlderTeamsTest {
         cluster.restart(0);
         cluster.awaitServing(0);
         Polling.await(
-                "the narrowed roles", () -> ctl("root", "role get shop:writer").out().contains("registry"));
+                "the narrowed roles",
+                () -> ctl("root", "role get shop:writer").out().contains("registry"));
         asRoot("team add bank", "user add bob:secret", "user grant-role bob bank:writer");
 
         assertThat(countAfterBegin()).as("a repeated request").isOne();

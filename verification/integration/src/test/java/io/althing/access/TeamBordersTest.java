@@ -1,6 +1,5 @@
 package io.althing.access;
 
-import org.junit.jupiter.api.Tag;
 import static io.althing.access.Client.BANK;
 import static io.althing.access.Client.OTHER_TEAM;
 import static io.althing.access.Client.SHOP_ADMIN;
@@ -24,6 +23,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -77,7 +77,8 @@ class TeamBordersTest {
     }
 
     private static String keyTransaction(int id) {
-        return "{id:" + id + ",deadline_millis:" + (cluster.members.member(0).clusterClock().millis() + 100_000) + "}";
+        return "{id:" + id + ",deadline_millis:"
+                + (cluster.members.member(0).clusterClock().millis() + 100_000) + "}";
     }
 
     private static String lock(String id, String key) {
@@ -107,7 +108,8 @@ class TeamBordersTest {
 
             String takenFirst = keyTransaction(100 + victim.ordinal());
             ok(SHOP_ADMIN, "native", lock(takenFirst, "shop/a"));
-            assertThat(ok(victim, "native", lock(takenFirst, "bank/b" + victim))).contains("granted");
+            assertThat(ok(victim, "native", lock(takenFirst, "bank/b" + victim)))
+                    .contains("granted");
             ok(SHOP_ADMIN, "native", commit(takenFirst, "0", "key:<shop/a>"));
         }
     }
@@ -158,8 +160,7 @@ class TeamBordersTest {
             String team = client.user.substring(0, 4);
             List<String> called = new CopyOnWriteArrayList<>();
             try (Althing althing = connect(client)) {
-                var transactions = althing.transactions()
-                        .with(TransactionOptions.of(team));
+                var transactions = althing.transactions().with(TransactionOptions.of(team));
                 transactions.participate(team + "-worker", call -> {
                     called.add(call.transaction());
                     return Reply.done();
@@ -179,7 +180,8 @@ class TeamBordersTest {
     }
 
     private static String createSession(String node, String agentNode, Client agent) throws IOException {
-        var headers = Map.of("X-Consul-Token", cluster.token(SHOP_ADMIN), "X-Althing-Agent-Token", cluster.token(agent));
+        var headers =
+                Map.of("X-Consul-Token", cluster.token(SHOP_ADMIN), "X-Althing-Agent-Token", cluster.token(agent));
         return SecuredCluster.http(
                         cluster.port("consul"),
                         "PUT",
@@ -225,7 +227,10 @@ class TeamBordersTest {
 
         ok(BANK, "consul", "PUT /v1/kv/bank/a a");
         ok(BANK, "consul", "POST /v1/query {'Name':'bank-a','Service':{'Service':'bank'}}");
-        ok(BANK, "consul", "PUT /v1/catalog/register {'Node':'bank-a','Address':'10.0.0.2','Service':{'Service':'bank'}}");
+        ok(
+                BANK,
+                "consul",
+                "PUT /v1/catalog/register {'Node':'bank-a','Address':'10.0.0.2','Service':{'Service':'bank'}}");
 
         assertThat(lists.stream().map(list -> ok(OTHER_TEAM, "consul", "GET /v1/" + list)))
                 .containsExactlyElementsOf(before);

@@ -1,6 +1,5 @@
 package io.althing.access;
 
-import java.math.BigInteger;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonArray;
@@ -15,6 +14,7 @@ import io.althing.store.auth.User;
 import io.althing.store.command.AuthChange;
 import io.althing.testkit.process.Polling;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

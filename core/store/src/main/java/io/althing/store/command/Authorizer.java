@@ -423,7 +423,9 @@ public final class Authorizer {
         KeyRange key = KeyRange.single(put.key());
         return userPermissions.mayWrite(KEYS, key)
                 && (!put.returnPrevious() || userPermissions.mayRead(KEYS, key))
-                && (put.lease() == 0 || allowsLease(caller, userPermissions, put.lease()) || isLeaseConcealed(caller, put.lease()));
+                && (put.lease() == 0
+                        || allowsLease(caller, userPermissions, put.lease())
+                        || isLeaseConcealed(caller, put.lease()));
     }
 
     private boolean allowsLease(Caller caller, UserPermissions userPermissions, long leaseId) {

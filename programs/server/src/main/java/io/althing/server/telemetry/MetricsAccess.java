@@ -133,7 +133,8 @@ public final class MetricsAccess {
 
     private static boolean isPublic(String line) {
         return line.startsWith("#")
-                || !NAMED_BY_ROOT.matcher(line).lookingAt() && LABEL.matcher(line).results().allMatch(label -> PUBLIC_LABELS.contains(label.group(1)));
+                || !NAMED_BY_ROOT.matcher(line).lookingAt()
+                        && LABEL.matcher(line).results().allMatch(label -> PUBLIC_LABELS.contains(label.group(1)));
     }
 
     /// Returns the name of the metric in a sample, or in a line with its help text or type.

@@ -100,7 +100,8 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
                         .setHeader(responses.header(renewal.revision()))
                         .setID(renewal.id())
                         .setTTL(ttlSeconds),
-                new CoordinationQueries(member.store().keys(CoordinationModule.NUMBER)).forcedReleaseRevision(renewal.visibleId()));
+                new CoordinationQueries(member.store().keys(CoordinationModule.NUMBER))
+                        .forcedReleaseRevision(renewal.visibleId()));
     }
 
     private synchronized void respond(LeaseKeepAliveResponse response) {

@@ -49,7 +49,8 @@ class TeamNamespaceTest {
                 + "{'kind':'ServiceAccount','namespace':'shop','name':'a'}]}";
         assertThat(send("root", "POST", "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings", JSON, binding))
                 .startsWith("201");
-        for (String hidden : List.of("auditor", "system:serviceaccount:bank:a", "sam2','groups':['auditors'],'uid':'")) {
+        for (String hidden :
+                List.of("auditor", "system:serviceaccount:bank:a", "sam2','groups':['auditors'],'uid':'")) {
             assertThat(review("root", hidden)).contains("\"allowed\":true");
             assertThat(review("sam", hidden)).contains("\"allowed\":false");
         }

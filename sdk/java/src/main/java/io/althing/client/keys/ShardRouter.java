@@ -1,7 +1,5 @@
 package io.althing.client.keys;
 
-import io.althing.client.error.AlthingException;
-import java.util.concurrent.TimeUnit;
 import com.google.protobuf.ByteString;
 import io.althing.api.v1.FinishShardRequest;
 import io.althing.api.v1.KeyTransactionId;
@@ -12,11 +10,13 @@ import io.althing.api.v1.ShardMap;
 import io.althing.api.v1.ShardTimestamp;
 import io.althing.api.v1.ShardsGrpc;
 import io.althing.api.v1.ShardsRequest;
+import io.althing.client.error.AlthingException;
 import io.althing.client.error.NotFoundException;
 import io.althing.client.error.RefusedException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the cluster that owns a sharded key, and resolves locks that other clients have left

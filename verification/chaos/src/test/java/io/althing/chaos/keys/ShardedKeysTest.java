@@ -1,15 +1,15 @@
 package io.althing.chaos.keys;
 
-import io.althing.api.v1.ReadKeysRequest;
-import com.google.protobuf.ByteString;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.althing.api.v1.CommitKeysRequest;
 import io.althing.api.v1.KeyTransactionId;
 import io.althing.api.v1.KeyTransactionsGrpc;
 import io.althing.api.v1.KeyWrite;
 import io.althing.api.v1.PrewriteRequest;
+import io.althing.api.v1.ReadKeysRequest;
 import io.althing.api.v1.ShardsGrpc;
 import io.althing.api.v1.ShardsRequest;
 import io.althing.client.Althing;

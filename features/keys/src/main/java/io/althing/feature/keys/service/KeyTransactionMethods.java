@@ -1,6 +1,5 @@
 package io.althing.feature.keys.service;
 
-import io.althing.feature.keys.state.PrivateIds;
 import static io.althing.feature.keys.service.KeysMessages.id;
 import static io.althing.feature.keys.service.KeysMessages.wire;
 
@@ -24,6 +23,7 @@ import io.althing.feature.keys.state.KeysOperation;
 import io.althing.feature.keys.state.KeysPermissions;
 import io.althing.feature.keys.state.KeysResponse;
 import io.althing.feature.keys.state.KeysTables;
+import io.althing.feature.keys.state.PrivateIds;
 import io.althing.feature.keys.state.ReadSet;
 import io.althing.feature.keys.state.ShardVersions;
 import io.althing.feature.keys.state.TxId;
@@ -156,7 +156,8 @@ record KeyTransactionMethods(KeysReplica replica, KeysRequests requests) {
                         ReadPermission.ANY_USER,
                         Consistency.SERIALIZABLE,
                         keys -> LockKeyResponse.newBuilder()
-                                .setGranted(PrivateIds.ofLocks(keys, transaction, userOf(caller)).equals(KeysTables.HOLDERS.get(keys, name)))
+                                .setGranted(PrivateIds.ofLocks(keys, transaction, userOf(caller))
+                                        .equals(KeysTables.HOLDERS.get(keys, name)))
                                 .setSnapshot(name.isSharded() ? 0 : keys.revision())
                                 .build()));
     }

@@ -66,7 +66,8 @@ public final class KeyOutcomes {
 
     /// Returns whether an outcome is stored for exactly this user.
     static boolean isRecordedFor(KeyspaceView keys, TxId transaction, String user) {
-        return KeysTables.OUTCOMES.contains(keys, new KeysTables.OutcomeKey(forgetMillis(transaction), transaction, user));
+        return KeysTables.OUTCOMES.contains(
+                keys, new KeysTables.OutcomeKey(forgetMillis(transaction), transaction, user));
     }
 
     /// Returns whether two users may act on each other's transactions.

@@ -1,10 +1,10 @@
 package io.althing.feature.keys.state;
 
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.platform.state.Timer;
 import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.cluster.AuditAction;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.KeyspaceView;

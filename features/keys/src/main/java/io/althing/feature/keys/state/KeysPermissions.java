@@ -1,8 +1,8 @@
 package io.althing.feature.keys.state;
 
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.auth.PermissionSpace;
 import io.althing.store.auth.RangePermission;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.KeyspaceView;
@@ -50,7 +50,8 @@ public final class KeysPermissions {
     /// so the caller must be allowed to write [#PROTOCOL]. Otherwise no permission is needed. From
     /// feature level 3 on, [PrivateIds] checks this, because only it knows the stored id.
     static List<RangePermission> toDecide(KeyspaceView keys, TxId transaction) {
-        return keys.featureLevel() >= FeatureLevel.THIRD || KeysTables.PREWRITERS.where(transaction).isEmpty(keys)
+        return keys.featureLevel() >= FeatureLevel.THIRD
+                        || KeysTables.PREWRITERS.where(transaction).isEmpty(keys)
                 ? List.of()
                 : RangePermission.writing(List.of(PROTOCOL));
     }

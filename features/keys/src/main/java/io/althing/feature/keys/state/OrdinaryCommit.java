@@ -5,7 +5,6 @@ import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
 import io.althing.store.module.Workspace;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,18 +1,18 @@
 package io.althing.feature.kubernetes.admission;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.object.ApiResource;
 import io.althing.feature.kubernetes.rbac.AccessRequest;
 import io.althing.feature.kubernetes.rbac.Authorization;
 import io.althing.feature.kubernetes.resource.Admission;
 import io.althing.feature.kubernetes.resource.ObjectWrite;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Team;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /// Keeps a team from choosing the cluster IP or a node port of a Service. All namespaces share these,
@@ -44,7 +44,8 @@ public record ChosenAddresses(Supplier<AuthState> auth, Authorization authorizat
         Set<String> values = new TreeSet<>();
         values.add("clusterIP " + spec.path("clusterIP").asText(""));
         spec.path("clusterIPs").forEach(each -> values.add("clusterIP " + each.asText("")));
-        spec.path("ports").forEach(port -> values.add("nodePort " + port.path("nodePort").asInt()));
+        spec.path("ports")
+                .forEach(port -> values.add("nodePort " + port.path("nodePort").asInt()));
         values.removeAll(Set.of("clusterIP ", "clusterIP None", "nodePort 0"));
         return values;
     }

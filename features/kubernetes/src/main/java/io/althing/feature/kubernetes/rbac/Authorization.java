@@ -1,7 +1,5 @@
 package io.althing.feature.kubernetes.rbac;
 
-import java.util.function.Predicate;
-import io.althing.store.auth.Team;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.api.LocalObjects;
@@ -15,6 +13,7 @@ import io.althing.feature.kubernetes.resource.Resource;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.DeletedNames;
+import io.althing.store.auth.Team;
 import io.althing.store.auth.TeamRules;
 import io.althing.store.auth.User;
 import io.althing.store.auth.UserRole;
@@ -28,6 +27,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,5 @@
 package io.althing.feature.tasks.state;
 
-import io.althing.store.auth.Team;
 import static io.althing.feature.tasks.state.TaskRepetitions.requireSameContent;
 import static io.althing.feature.tasks.state.TaskTables.ACTORS;
 import static io.althing.feature.tasks.state.TaskTables.COMMON;
@@ -27,6 +26,7 @@ import io.althing.feature.tasks.state.TaskTables.Session;
 import io.althing.platform.state.Refusal;
 import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.auth.RangePermission;
+import io.althing.store.auth.Team;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Bytes;
@@ -350,7 +350,8 @@ public final class TaskModule extends TypedStateMachine<TaskOperation> {
         // A team must not confirm the actors of a pool that it cannot use.
         Team team = keys.featureLevel() < FeatureLevel.THIRD ? null : keys.team();
         if (PoolIds.actors(keys, check.actor())
-                .filter(actor -> team == null || mayRunIn(keys, team, actor.spec().pool()))
+                .filter(actor ->
+                        team == null || mayRunIn(keys, team, actor.spec().pool()))
                 .noneMatch(actor -> isCurrent(actor, check.incarnation()))) {
             throw Fencing.STALE_INCARNATION.because("incarnation " + check.incarnation()
                     + " of the actor has ended, so nothing is written: the actor is dead or runs elsewhere");

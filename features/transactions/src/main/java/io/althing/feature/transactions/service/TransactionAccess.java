@@ -1,6 +1,5 @@
 package io.althing.feature.transactions.service;
 
-import java.util.stream.Stream;
 import io.althing.feature.transactions.state.TransactionOperation;
 import io.althing.feature.transactions.state.TransactionReader;
 import io.althing.feature.transactions.state.TransactionRefusal;
@@ -27,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// Reads and changes the transaction log on behalf of callers, by the rules of [StateAccess].
 /// Thread-safe; no method blocks.

@@ -1,8 +1,8 @@
 package io.althing.feature.transactions.state;
 
-import io.althing.feature.transactions.state.model.ScopedIds;
 import io.althing.feature.transactions.state.model.BranchCall;
 import io.althing.feature.transactions.state.model.BranchSpec;
+import io.althing.feature.transactions.state.model.ScopedIds;
 import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.RangePermission.Access;

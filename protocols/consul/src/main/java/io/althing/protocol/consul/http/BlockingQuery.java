@@ -33,7 +33,12 @@ public record BlockingQuery(
             Function<KeyspaceView, KeyRange> range,
             ToLongFunction<KeyspaceView> index,
             Function<KeyspaceView, ApiResponse> read) {
-        this(stateMachine, range, index, read, permissions -> permissions.seesRevisionOf("service/", "node/", "session/", "query/"));
+        this(
+                stateMachine,
+                range,
+                index,
+                read,
+                permissions -> permissions.seesRevisionOf("service/", "node/", "session/", "query/"));
     }
     /// Creates a query with a fixed range of keys.
     public BlockingQuery(

@@ -1,11 +1,11 @@
 package io.althing.protocol.consul.http;
 
-import java.util.stream.Stream;
 import io.althing.platform.read.ReadPermission;
 import io.althing.store.auth.Caller;
 import io.althing.store.command.Authorizer;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
+import java.util.stream.Stream;
 
 /// Checks which parts of a result one caller may read, and remembers whether anything was denied.
 /// Not thread-safe.

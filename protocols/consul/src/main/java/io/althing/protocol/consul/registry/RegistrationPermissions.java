@@ -1,6 +1,5 @@
 package io.althing.protocol.consul.registry;
 
-import io.althing.store.module.AsciiCase;
 import io.althing.feature.registry.service.RegistrationRules;
 import io.althing.feature.registry.state.RegistryOperation;
 import io.althing.feature.registry.state.RegistryRequest;
@@ -12,6 +11,7 @@ import io.althing.platform.error.RequestException;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.store.data.Bytes;
+import io.althing.store.module.AsciiCase;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Consumer;

@@ -71,8 +71,8 @@ public record Scope(
                 },
                 view -> view.revisionOfNode(view.spellingOfNode(name)),
                 // A user who may write the node in any spelling may also write it in lower case.
-                permissions ->
-                        permissions.seesRevisionOf("service/", "node/") && permissions.allows(RegistryView.nodeName(AsciiCase.lower(name))));
+                permissions -> permissions.seesRevisionOf("service/", "node/")
+                        && permissions.allows(RegistryView.nodeName(AsciiCase.lower(name))));
     }
 
     private static long revisionOfInstances(RegistryView view) {

@@ -165,7 +165,7 @@ final class GlobalRequests {
     CompletableFuture<GlobalStatusResponse> status(Client client, AbstractGlobalEndRequest request) {
         return log.read(client, reader -> {
                     Transaction transaction =
- reader.find(log.access().lookup(client.caller()).existing(reader, request.getXid()));
+                            reader.find(log.access().lookup(client.caller()).existing(reader, request.getXid()));
                     return transaction != null && log.access().mayRead(client.caller(), transaction)
                             ? SeataStatuses.of(transaction, reader.mostFailures(transaction.id()))
                             : GlobalStatus.Finished;

@@ -1,8 +1,5 @@
 package io.althing.feature.keys.service.nativeapi;
 
-import io.althing.feature.keys.state.KeysPermissions;
-import io.althing.store.cluster.FeatureLevel;
-import io.althing.feature.keys.state.PrivateIds;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.feature.keys.service.KeysReplica;
 import io.althing.feature.keys.state.ConflictTallies;
@@ -11,8 +8,10 @@ import io.althing.feature.keys.state.KeyOutcomes;
 import io.althing.feature.keys.state.KeysLimits;
 import io.althing.feature.keys.state.KeysModule;
 import io.althing.feature.keys.state.KeysOperation;
+import io.althing.feature.keys.state.KeysPermissions;
 import io.althing.feature.keys.state.KeysResponse;
 import io.althing.feature.keys.state.KeysTables;
+import io.althing.feature.keys.state.PrivateIds;
 import io.althing.feature.keys.state.ShardVersions;
 import io.althing.feature.keys.state.TxId;
 import io.althing.feature.messaging.service.nativeapi.CommitCommands;
@@ -33,6 +32,7 @@ import io.althing.platform.read.StateAccess;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.PermissionSpace;
 import io.althing.store.auth.User;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.MemoryBudget;

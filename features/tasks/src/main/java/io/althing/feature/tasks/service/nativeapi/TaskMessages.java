@@ -1,6 +1,5 @@
 package io.althing.feature.tasks.service.nativeapi;
 
-import io.althing.feature.tasks.state.PoolIds;
 import io.althing.api.mapping.Mapping;
 import io.althing.api.v1.ActorDefinition;
 import io.althing.api.v1.PlacementDefinition;
@@ -11,6 +10,7 @@ import io.althing.api.v1.TaskNode;
 import io.althing.api.v1.TaskPlacementGroup;
 import io.althing.api.v1.TaskView;
 import io.althing.feature.tasks.state.PoolChanges;
+import io.althing.feature.tasks.state.PoolIds;
 import io.althing.feature.tasks.state.TaskLimits;
 import io.althing.feature.tasks.state.TaskPools;
 import io.althing.feature.tasks.state.TaskTables;
@@ -93,7 +93,8 @@ final class TaskMessages {
                 .all()
                 .scan(keys)
                 .filter(row -> !row.value().isLost() && row.value().pool().equals(pool))
-                .forEach(row -> view.addNodes(node(PoolIds.shown(row.key(), pool), row.value().offer())));
+                .forEach(row -> view.addNodes(
+                        node(PoolIds.shown(row.key(), pool), row.value().offer())));
         TaskTables.JOBS
                 .all()
                 .scan(keys)
@@ -152,7 +153,12 @@ final class TaskMessages {
                         ResourceBundle.newBuilder().putAllResources(amounts(bundle.resources()))));
         return TaskPlacementGroup.newBuilder()
                 .setDefinition(definition)
-                .addAllNodes(group.isPlaced() ? group.nodes().stream().map(node -> PoolIds.shown(node, spec.pool())).toList() : List.of())
+                .addAllNodes(
+                        group.isPlaced()
+                                ? group.nodes().stream()
+                                        .map(node -> PoolIds.shown(node, spec.pool()))
+                                        .toList()
+                                : List.of())
                 .setRemoved(group.endedRevision() != 0)
                 .build();
     }

@@ -1,6 +1,5 @@
 package io.althing.feature.tasks.service.nativeapi;
 
-import io.althing.feature.tasks.state.PoolIds;
 import static io.althing.platform.authentication.AuthenticationInterceptor.currentCaller;
 import static io.althing.platform.grpc.UnaryResponses.respond;
 
@@ -25,6 +24,7 @@ import io.althing.api.v1.TaskReport;
 import io.althing.api.v1.TaskView;
 import io.althing.api.v1.TasksGrpc;
 import io.althing.api.v1.ViewTasksRequest;
+import io.althing.feature.tasks.state.PoolIds;
 import io.althing.feature.tasks.state.TaskModule;
 import io.althing.feature.tasks.state.TaskOperation;
 import io.althing.feature.tasks.state.TaskPools;

@@ -1,10 +1,10 @@
 package io.althing.feature.transactions.service.http;
 
-import io.althing.feature.transactions.state.model.ScopedIds;
 import io.althing.feature.transactions.service.CallOutcomes;
 import io.althing.feature.transactions.service.ParticipantCaller;
 import io.althing.feature.transactions.state.model.CallOutcome;
 import io.althing.feature.transactions.state.model.DueCall;
+import io.althing.feature.transactions.state.model.ScopedIds;
 import io.althing.platform.concurrent.Background;
 import io.althing.store.data.Bytes;
 import io.netty.buffer.Unpooled;

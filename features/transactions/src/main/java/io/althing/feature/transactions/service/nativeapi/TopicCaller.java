@@ -1,6 +1,5 @@
 package io.althing.feature.transactions.service.nativeapi;
 
-import io.althing.feature.transactions.state.model.ScopedIds;
 import io.althing.feature.messaging.service.MessagingAccess;
 import io.althing.feature.messaging.state.MessagingOperation;
 import io.althing.feature.messaging.state.MessagingResponse.Published;
@@ -12,6 +11,7 @@ import io.althing.feature.transactions.state.TransactionsModule;
 import io.althing.feature.transactions.state.model.BranchCall;
 import io.althing.feature.transactions.state.model.CallOutcome;
 import io.althing.feature.transactions.state.model.DueCall;
+import io.althing.feature.transactions.state.model.ScopedIds;
 import io.althing.feature.transactions.state.model.TransactionKind;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.error.RequestErrors;

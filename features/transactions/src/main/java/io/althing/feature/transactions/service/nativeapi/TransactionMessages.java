@@ -1,6 +1,5 @@
 package io.althing.feature.transactions.service.nativeapi;
 
-import io.althing.feature.transactions.state.model.ScopedIds;
 import io.althing.api.mapping.Mapping;
 import io.althing.api.v1.BeginTransactionRequest;
 import io.althing.api.v1.ParticipantAnswer;
@@ -16,6 +15,7 @@ import io.althing.feature.transactions.state.model.CallOutcome;
 import io.althing.feature.transactions.state.model.DueCall;
 import io.althing.feature.transactions.state.model.Names;
 import io.althing.feature.transactions.state.model.RetryPolicy;
+import io.althing.feature.transactions.state.model.ScopedIds;
 import io.althing.feature.transactions.state.model.Transaction;
 import io.althing.feature.transactions.state.model.TransactionKind;
 import io.althing.feature.transactions.state.model.TransactionState;
