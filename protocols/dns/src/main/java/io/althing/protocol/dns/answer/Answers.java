@@ -1,5 +1,6 @@
 package io.althing.protocol.dns.answer;
 
+import io.althing.feature.registry.state.model.TaggedAddress;
 import io.althing.feature.registry.state.model.Node;
 import io.althing.feature.registry.state.model.ServiceInstance;
 import io.althing.protocol.dns.answer.DnsAnswer.Entry;
@@ -177,11 +178,28 @@ final class Answers {
                     nodes.add(instance.definition().id().node());
                 }
             } else {
-                zone.host(name, type, instance.host()).forEach(each -> entries.putIfAbsent(each, Entry.of(each)));
+                zone.host(name, type, instance.host(), tag -> taggedAddress(instance, tag, ofNodes))
+                        .forEach(each -> entries.putIfAbsent(each, Entry.of(each)));
             }
         }
         return DnsAnswer.of(withoutSurplusAliases(List.copyOf(entries.values())))
                 .withMetadata(ofNodes == null ? List.of() : metadata(zone, ofNodes, nodes));
+    }
+
+    /// Returns a further address of an instance. An instance without an address of its own has those
+    /// of its node, but the node is read only for the family that its main address lacks.
+    private static @Nullable String taggedAddress(
+            ServiceInstance instance, String tag, @Nullable DnsDirectory ofNodes) {
+        if (instance.definition().taggedAddresses().get(tag) instanceof TaggedAddress own) {
+            return own.address();
+        }
+        boolean isOtherFamily = tag.endsWith("6") != instance.host().contains(":");
+        return isOtherFamily
+                        && instance.definition().address().isEmpty()
+                        && ofNodes != null
+                        && ofNodes.node(instance.definition().id().node().toLowerCase(Locale.ROOT)) instanceof Node node
+                ? node.taggedAddresses().get(tag)
+                : null;
     }
 
     /// Returns the TXT records of nodes, which Consul adds to SRV records. Returns no record if the
@@ -218,7 +236,7 @@ final class Answers {
         if (node == null) {
             return DnsAnswer.NO_SUCH_NAME;
         }
-        List<Entry> entries = new ArrayList<>(entries(zone.host(name, type, node.address())));
+        List<Entry> entries = new ArrayList<>(entries(zone.host(name, type, node.address(), node.taggedAddresses()::get)));
         if (ZoneRecords.wants(type, Type.TXT)) {
             entries.addAll(entries(zone.texts(name, node)));
         }

@@ -1,5 +1,6 @@
 package io.althing.protocol.dns.answer;
 
+import java.util.function.Function;
 import io.althing.feature.registry.state.model.Health;
 import io.althing.feature.registry.state.model.Node;
 import io.althing.feature.registry.state.model.ServiceInstance;
@@ -57,6 +58,24 @@ record ZoneRecords(Name domain, String datacenter, long ttlSeconds) {
         }
         Name target = wants(asked, Type.A) || asked == Type.AAAA ? absolute(host, Name.root) : null;
         return target == null ? List.of() : List.of(new CNAMERecord(name, DClass.IN, ttlSeconds, target));
+    }
+
+    /// Returns the records for a host that may have a further address in each family. As in Consul,
+    /// the tags `lan_ipv4` and `lan_ipv6` take precedence over the host.
+    ///
+    /// @param tagged returns the address with a tag, or null if there is none
+    List<Record> host(Name name, int asked, String host, Function<String, @Nullable String> tagged) {
+        List<Record> records = new ArrayList<>(host(name, asked, host));
+        for (int type : new int[] {Type.A, Type.AAAA}) {
+            String text = wants(asked, type) ? tagged.apply(type == Type.A ? "lan_ipv4" : "lan_ipv6") : null;
+            InetAddress address = text == null ? null : literal(text);
+            List<Record> ofTag = address == null ? List.of() : address(name, type, address);
+            if (!ofTag.isEmpty()) {
+                records.removeIf(each -> each.getType() == type || each.getType() == Type.CNAME);
+                records.addAll(ofTag);
+            }
+        }
+        return records;
     }
 
     List<Record> address(Name name, int asked, InetAddress address) {

@@ -67,6 +67,21 @@ class DnsResponderTest {
     }
 
     @Test
+    void servicesAndNodesHaveTheirTaggedAddressInEachFamily() throws IOException {
+        directory.addTagged("four", "10.0.9.9", "10.0.1.1", Map.of("lan_ipv6", "fd00::1", "wan_ipv6", "fd00::9"));
+        directory.addTagged("six", "10.0.9.9", "fd00::1", Map.of("lan_ipv4", "10.0.1.1"));
+        directory.addTagged("named", "10.0.9.9", "a.example", Map.of("lan_ipv4", "10.0.1.1", "lan_ipv6", "fd00::1"));
+        directory.addTagged("host", "10.0.1.1", "", Map.of("lan_ipv6", "fd00::1"));
+        directory.addTagged("wrong", "10.0.9.9", "10.0.1.1", Map.of("lan_ipv6", "10.0.1.2", "lan_ipv4", "text"));
+        for (String name : List.of("four.service", "six.service", "named.service", "host.service", "host.node")) {
+            assertThat(answer(name + ".consul.", Type.A)).as(name).containsExactly("A 10.0.1.1");
+            assertThat(answer(name + ".consul.", Type.AAAA)).as(name).containsExactly("AAAA fd00:0:0:0:0:0:0:1");
+            assertThat(answer(name + ".consul.", Type.ANY)).as(name).hasSize(2);
+        }
+        assertThat(answer("wrong.service.consul.", Type.ANY)).containsExactly("A 10.0.1.1");
+    }
+
+    @Test
     void aPreparedQueryAnswersWithItsDatacenterAndTtl() throws IOException {
         Message response = ask("A.b.query.consul.", Type.SRV);
         assertThat(response.getSection(Section.ANSWER))

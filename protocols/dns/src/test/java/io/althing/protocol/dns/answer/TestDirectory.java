@@ -1,5 +1,6 @@
 package io.althing.protocol.dns.answer;
 
+import io.althing.feature.registry.state.model.TaggedAddress;
 import io.althing.feature.registry.state.model.Health;
 import io.althing.feature.registry.state.model.Instance;
 import io.althing.feature.registry.state.model.InstanceId;
@@ -49,6 +50,21 @@ public final class TestDirectory implements DnsDirectory {
                 false);
         String host = address.isEmpty() ? nodes.get(node).address() : address;
         instances.add(new ServiceInstance(instance, host, InstanceState.UP, health, 0, false));
+    }
+
+    /// Adds a node with one instance of a service, both with the same name.
+    ///
+    /// @param address that of the instance; if it is empty, the node gets the tagged addresses
+    public void addTagged(String name, String nodeAddress, String address, Map<String, String> tagged) {
+        var none = Collections.<String, String>emptySortedMap();
+        nodes.put(name, new Node(name, "", nodeAddress, address.isEmpty() ? new TreeMap<>(tagged) : none, none));
+        var own = new TreeMap<String, TaggedAddress>();
+        if (!address.isEmpty()) {
+            tagged.forEach((tag, each) -> own.put(tag, new TaggedAddress(each, 80)));
+        }
+        var instance = new Instance(new InstanceId(name, name), name, address, 80, List.of(), none, own, 1, 1, false);
+        String host = address.isEmpty() ? nodeAddress : address;
+        instances.add(new ServiceInstance(instance, host, InstanceState.UP, Health.PASSING, 0, false));
     }
 
     @Override
