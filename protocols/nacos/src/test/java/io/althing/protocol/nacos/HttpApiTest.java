@@ -21,6 +21,20 @@ class HttpApiTest {
     }
 
     @Test
+    void everyContextPathIsServed() {
+        String file = "/v1/cs/configs?group=a&dataId=context";
+        for (String context : List.of("/", "//registry", "//a/b", "//api/v1/nacos", "//v2", "//nacos/nacos")) {
+            assertThat(send("POST", context + file, "content=" + context)).isEqualTo("200 true");
+            assertThat(send("GET", file, "")).isEqualTo("200 " + context);
+            assertThat(send("GET", context + file.replace("v1/cs/configs", "v2/cs/config"), ""))
+                    .startsWith("200 {");
+            assertThat(send("GET", context + "/actuator/health", "")).startsWith("200 ");
+            assertThat(send("GET", context + "/v1/cs/unknown", "")).startsWith("404 ");
+        }
+        assertThat(send("GET", "/v1/unknown/prometheus", "")).startsWith("404 ");
+    }
+
+    @Test
     void aTagGetsAnotherFileUntilItIsRemoved() throws Exception {
         String file = "/v1/cs/configs?group=a&dataId=tagged";
         assertThat(send("POST", file, "content=for+all")).isEqualTo("200 true");

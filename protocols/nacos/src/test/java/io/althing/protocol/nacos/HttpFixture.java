@@ -17,6 +17,8 @@ final class HttpFixture extends SoloServer {
     private final HttpClient client = HttpClient.newHttpClient();
 
     /// Returns the status and the body.
+    ///
+    /// @param path the path after `/nacos`, or a whole path with two slashes at its start
     String send(String method, String path, String form, String... headers) {
         return begin(method, path, form, headers).join();
     }
@@ -28,7 +30,7 @@ final class HttpFixture extends SoloServer {
 
     CompletableFuture<HttpResponse<byte[]>> exchange(
             String method, String path, String type, byte[] body, String... headers) {
-        var request = HttpRequest.newBuilder(URI.create(url + "/nacos" + path))
+        var request = HttpRequest.newBuilder(URI.create(url + (path.startsWith("//") ? path.substring(1) : "/nacos" + path)))
                 .header("Content-Type", type)
                 .method(method, HttpRequest.BodyPublishers.ofByteArray(body));
         if (headers.length > 0) {

@@ -1,5 +1,8 @@
 package io.althing.protocol.nacos.http;
 
+import java.util.regex.Pattern;
+import java.util.regex.Matcher;
+import io.netty.handler.codec.http.QueryStringDecoder;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.address.Addresses;
 import io.althing.platform.authentication.AccessTokens;
@@ -28,6 +31,12 @@ import java.util.function.Supplier;
 /// use. Version 1 responds with plain texts and objects. Later versions wrap the result in a JSON
 /// object with a code.
 public final class HttpApi {
+    /// Matches the first segment after the context path, which every route begins with.
+    private static final Pattern API_START = Pattern.compile("/(v[123]|actuator|prometheus)(?=/|$)");
+
+    /// A context path may itself contain such segments, as in `/api/v1/nacos`.
+    private static final int API_STARTS_MAX = 4;
+
     private final NacosAuthenticator authenticator;
     private final TokenCallers passwords;
     private final ResponseBodies bodies;
@@ -77,11 +86,12 @@ public final class HttpApi {
         long startNanos = System.nanoTime();
         var route = new AtomicReference<NacosRoute>();
         CompletableFuture<NacosHttpResponse> answer;
-        boolean isPlain = exchange.request().uri().startsWith("/nacos/v1/");
+        String path = withUsualContext(new QueryStringDecoder(exchange.request().uri()).rawPath());
+        boolean isPlain = path.startsWith("/nacos/v1/");
         var disconnected = new CompletableFuture<Void>();
         exchange.onDisconnect(() -> disconnected.complete(null));
         try {
-            NacosHttpRequest call = NacosHttpRequest.of(exchange.request(), exchange.client(), exchange.route());
+            NacosHttpRequest call = NacosHttpRequest.of(exchange.request(), path, exchange.client(), exchange.route());
             if (router.find(call.method(), call.path()) instanceof HttpRouter.Found<NacosRoute> match) {
                 route.set(match.route());
                 answer = caller(match.route(), call).thenCompose(caller -> {
@@ -114,6 +124,24 @@ public final class HttpApi {
                     }
                     exchange.respond(response);
                 }));
+    }
+
+    /// Replaces the context path of a request by `/nacos`. Nacos' operators can configure any context
+    /// path, also none, and its clients then send that. Returns the path itself if it ends in no route.
+    private String withUsualContext(String rawPath) {
+        // Clients older than version 3 add a trailing slash to some paths.
+        String path = rawPath.replaceFirst("/$", "");
+        Matcher api = API_START.matcher(path);
+        for (int tried = 0; tried < API_STARTS_MAX && api.find(); tried++) {
+            if (path.substring(0, api.start()).equals("/nacos")) {
+                return path;
+            }
+            String usual = "/nacos" + path.substring(api.start());
+            if (!(router.find("GET", usual) instanceof HttpRouter.Missing<NacosRoute>(var methods) && methods.isEmpty())) {
+                return usual;
+            }
+        }
+        return path;
     }
 
     private CompletableFuture<Caller> caller(NacosRoute route, NacosHttpRequest call) {

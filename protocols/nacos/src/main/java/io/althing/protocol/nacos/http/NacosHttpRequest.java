@@ -40,8 +40,9 @@ record NacosHttpRequest(
         Bytes upload,
         ClientConnection client,
         ClientRoute route) {
+    /// @param path the request's path with the context path `/nacos`
     /// @throws IllegalArgumentException if the URL or the form is not valid
-    static NacosHttpRequest of(FullHttpRequest request, ClientConnection client, ClientRoute route) {
+    static NacosHttpRequest of(FullHttpRequest request, String path, ClientConnection client, ClientRoute route) {
         var url = new QueryStringDecoder(request.uri());
         var parameters = new HashMap<>(UrlEncoding.parameters(url.rawQuery()));
         String type = request.headers().get(HttpHeaderNames.CONTENT_TYPE, "");
@@ -60,8 +61,7 @@ record NacosHttpRequest(
         }
         return new NacosHttpRequest(
                 request.method().name(),
-                // Clients older than version 3 add a trailing slash to some paths.
-                url.rawPath().replaceFirst("/$", ""),
+                path,
                 parameters,
                 request.headers().copy(),
                 upload,
