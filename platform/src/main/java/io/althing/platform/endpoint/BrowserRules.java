@@ -1,5 +1,6 @@
 package io.althing.platform.endpoint;
 
+import java.util.regex.Pattern;
 import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -21,7 +22,14 @@ import org.jspecify.annotations.Nullable;
 ///     machine's name; other ports accept all names
 /// @param ownNames the names under which this process is announced, in lower case
 /// @param origins the origins whose pages may send requests, or `*` for all
-public record BrowserRules(List<String> hosts, List<String> ownNames, List<String> origins) {
+/// @param guardsNetworks whether the other ports, too, accept only those names and the names of
+///     containers and Services, if `hosts` is empty
+public record BrowserRules(List<String> hosts, List<String> ownNames, List<String> origins, boolean guardsNetworks) {
+    /// Matches the names of containers and Services, which no stranger can register. Public top-level
+    /// domains contain neither `-` nor `_`, unless they begin with `xn--`.
+    private static final Pattern PRIVATE_NAME =
+            Pattern.compile("[\\w-]+|.+\\.(svc|local|internal|default|podman|(?!xn--)[a-z0-9]*+[-_][\\w-]*+)\\.?");
+
     private static final Set<String> READING_METHODS = Set.of("GET", "HEAD", "OPTIONS");
     private static final String MACHINE = machineName();
 
@@ -32,6 +40,17 @@ public record BrowserRules(List<String> hosts, List<String> ownNames, List<Strin
         hosts = hosts.stream().map(host -> host.toLowerCase(Locale.ROOT)).toList();
         ownNames = List.copyOf(ownNames);
         origins = List.copyOf(origins);
+    }
+
+    /// Creates rules that check host names only on loopback.
+    public BrowserRules(List<String> hosts, List<String> ownNames, List<String> origins) {
+        this(hosts, ownNames, origins, false);
+    }
+
+    /// Returns the rules for a port whose clients must log in. A page under a foreign name has no
+    /// credentials for it, so beyond loopback all names are accepted.
+    public BrowserRules withLogins() {
+        return new BrowserRules(hosts, ownNames, origins);
     }
 
     /// Checks a request. Returns the response with which to refuse it, or null if it is allowed.
@@ -47,7 +66,7 @@ public record BrowserRules(List<String> hosts, List<String> ownNames, List<Strin
             return new Denial(
                     421,
                     "host is not on --host-whitelist: connect to an IP address, or list all names that clients use"
-                            + " in that flag\n");
+                            + " in that flag" + (guardsNetworks ? ", or add this name to --advertise\n" : "\n"));
         }
         String origin = headers.apply("Origin");
         if (origin != null && (allowsOrigin(origin) || origin.endsWith("://" + host))) {
@@ -80,7 +99,7 @@ public record BrowserRules(List<String> hosts, List<String> ownNames, List<Strin
                 listening instanceof InetSocketAddress tcp && tcp.getAddress().isLoopbackAddress();
         // An empty name is safe, because browsers always send one. Names below localhost are safe, because browsers
         // never resolve them through DNS.
-        return !isLoopback
+        return (!isLoopback && (!guardsNetworks || PRIVATE_NAME.matcher(name).matches()))
                 || name.isEmpty()
                 || name.equals("localhost")
                 || name.endsWith(".localhost")

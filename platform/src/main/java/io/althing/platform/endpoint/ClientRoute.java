@@ -1,5 +1,6 @@
 package io.althing.platform.endpoint;
 
+import io.grpc.Attributes;
 import io.althing.node.transport.NettyChannels;
 import io.grpc.Grpc;
 import io.grpc.ServerCall;
@@ -30,6 +31,17 @@ public record ClientRoute(
     /// Stands for any client, for addresses that are stored or that all clients share.
     public static final ClientRoute ANY = new ClientRoute(null, null, null, false);
 
+    /// The headers in which the server passes on what a trusted proxy has said about an HTTP
+    /// request. It removes them from all other requests, and always sets the scheme.
+    public static final String FORWARDED_SCHEME = "x-forwarded-proto";
+
+    public static final String FORWARDED_HOST = "x-forwarded-host";
+    public static final String FORWARDED_PREFIX = "x-forwarded-prefix";
+
+    /// The attribute of a gRPC call that comes through a trusted proxy. It holds the scheme with which
+    /// the client has called the proxy, or an empty string if the proxy does not say.
+    public static final Attributes.Key<String> PROXY_SCHEME = Attributes.Key.create("althing-proxy-scheme");
+
     public ClientRoute {
         // A program on the member's machine can dial a wildcard, but must not get it back.
         dialled = dialled == null || ServerAddress.isWildcard(dialled.host()) ? null : dialled;
@@ -37,20 +49,31 @@ public record ClientRoute(
 
     /// Returns the route of a TCP connection.
     public static ClientRoute of(Channel channel) {
-        return new ClientRoute(host(NettyChannels.remoteAddress(channel)), tcp(channel.localAddress()), null, false);
+        InetSocketAddress local = tcp(NettyChannels.localAddress(channel));
+        boolean isProxied = NettyChannels.isProxied(channel);
+        return new ClientRoute(
+                host(NettyChannels.remoteAddress(channel)),
+                local,
+                isProxied && local != null ? ServerAddress.of(local) : null,
+                isProxied);
     }
 
     /// Returns the route of an HTTP request.
     public static ClientRoute of(Channel channel, HttpRequest request) {
         ClientRoute connection = of(channel);
         String host = request.headers().get(HttpHeaderNames.HOST, "");
+        String forwarded = request.headers().get(FORWARDED_SCHEME);
         // By default, nginx sends HTTP/1.0 with the name of its `upstream` block, which no client can resolve.
-        if (request.protocolVersion().equals(HttpVersion.HTTP_1_0) && host.matches("[\\w-]+")) {
+        if (request.protocolVersion().equals(HttpVersion.HTTP_1_0) && host.matches("[\\w-]+") && !request.headers().contains(FORWARDED_HOST)) {
             return connection;
         }
         String scheme = channel.pipeline().get(SslHandler.class) == null ? "http" : "https";
+        ServerAddress dialled = ServerAddress.ofAuthority(forwarded == null ? scheme : forwarded, host);
         return new ClientRoute(
-                connection.client, connection.local, ServerAddress.ofAuthority(scheme, host), connection.isProxied);
+                connection.client,
+                connection.local,
+                dialled == null ? null : dialled.withPath(request.headers().get(FORWARDED_PREFIX, "")),
+                connection.isProxied || forwarded != null);
     }
 
     /// Returns the route of a gRPC call.
@@ -59,11 +82,12 @@ public record ClientRoute(
         String authority = Objects.requireNonNullElse(call.getAuthority(), "");
         // Some clients send a made-up authority, or the name in the certificate. Those have no port.
         boolean isAddress = local != null && authority.lastIndexOf(':') > authority.lastIndexOf(']');
+        String scheme = call.getAttributes().get(PROXY_SCHEME);
         return new ClientRoute(
                 host(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)),
                 local,
-                isAddress ? ServerAddress.ofAuthority("", authority) : null,
-                false);
+                isAddress ? ServerAddress.ofAuthority(Objects.requireNonNullElse(scheme, ""), authority) : null,
+                scheme != null);
     }
 
     private static @Nullable InetSocketAddress tcp(@Nullable SocketAddress address) {

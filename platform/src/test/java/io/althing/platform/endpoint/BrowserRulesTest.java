@@ -36,6 +36,37 @@ class BrowserRulesTest {
         assertThat(status("GET", Map.of("Host", host))).isEqualTo(status);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "althing:2379, 200",
+        "shop-althing-1, 200",
+        "althing.shop_default, 200",
+        "althing.default, 200",
+        "althing.kube-system, 200",
+        "althing.shop.svc, 200",
+        "althing-0.althing.shop.svc.cluster.local.:2379, 200",
+        "host.docker.internal, 200",
+        "althing.dns.podman, 200",
+        "172.17.0.2:8500, 200",
+        "localhost, 200",
+        "own.example, 200",
+        "evil.example, 421",
+        "evil.example., 421",
+        "ai., 421",
+        "althing.shop, 421",
+        "a-b.evil-site.com, 421",
+        "althing.default.svc.evil.example, 421",
+        "evil.xn--p1ai, 421"
+    })
+    void aGuardedPortAcceptsOnlyNamesThatNoStrangerCanRegister(String host, int status) {
+        var guarded = new BrowserRules(List.of(), List.of("own.example"), List.of(), true);
+        var wildcard = new InetSocketAddress(2379);
+        var denial = guarded.check("GET", Map.of("Host", host)::get, wildcard, false);
+        assertThat(denial == null ? 200 : denial.status()).isEqualTo(status);
+        assertThat(guarded.withLogins().check("GET", Map.of("Host", host)::get, wildcard, false))
+                .isNull();
+    }
+
     @Test
     void otherPortsAcceptTheNamesOfServicesAndContainers() {
         Map<String, String> headers = Map.of("Host", "althing.default.svc:2379");

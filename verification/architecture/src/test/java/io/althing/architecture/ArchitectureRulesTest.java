@@ -560,6 +560,19 @@ class ArchitectureRulesTest {
     }
 
     @Test
+    void protocolsAndListenersSeeTheClientBehindAProxy() {
+        check(noClasses()
+                .that()
+                .resideInAnyPackage("io.althing.protocol..", "io.althing.platform..", "io.althing.server..")
+                .should()
+                .callMethodWhere(DescribedPredicate.describe(
+                        "read the other end of a channel",
+                        call -> call.getName().equals("remoteAddress")
+                                && call.getTargetOwner().getName().startsWith("io.netty.")))
+                .because("that may be a proxy: use NettyChannels.clientAddress"));
+    }
+
+    @Test
     void classNamesDescribeTheirPurpose() {
         check(noClasses()
                 .should()

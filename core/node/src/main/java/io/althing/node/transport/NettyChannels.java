@@ -1,5 +1,6 @@
 package io.althing.node.transport;
 
+import io.netty.util.AttributeKey;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.IoHandlerFactory;
@@ -27,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 /// Selects Netty's channel classes for TCP and Unix sockets. It prefers the epoll versions if the
 /// system supports them.
 public final class NettyChannels {
+    private static final AttributeKey<InetSocketAddress> CLIENT = AttributeKey.valueOf(NettyChannels.class, "client");
+    private static final AttributeKey<InetSocketAddress> DIALLED = AttributeKey.valueOf(NettyChannels.class, "dialled");
+
     private NettyChannels() {}
 
     /// Returns the I/O handler that an event loop needs for the channel types that this class
@@ -71,10 +75,39 @@ public final class NettyChannels {
         };
     }
 
-    /// Returns the remote address; for a Unix socket the loopback address. Null if the channel is
-    /// closed.
+    /// Records the client for which a trusted proxy uses a connection.
+    public static void setClient(Channel channel, InetSocketAddress client) {
+        channel.attr(CLIENT).set(client);
+    }
+
+    /// Records the address of a trusted balancer that the client of a connection has dialled.
+    public static void setDialled(Channel channel, InetSocketAddress balancer) {
+        channel.attr(DIALLED).set(balancer);
+    }
+
+    /// Returns whether a trusted balancer has passed on the addresses of the client's connection.
+    public static boolean isProxied(Channel channel) {
+        return channel.hasAttr(DIALLED);
+    }
+
+    /// Returns the client's end of a connection, also behind a trusted proxy. Use this in place of
+    /// `Channel.remoteAddress`.
+    public static SocketAddress clientAddress(Channel channel) {
+        return channel.hasAttr(CLIENT) && channel.attr(CLIENT).get() instanceof InetSocketAddress client
+                ? client
+                : channel.remoteAddress();
+    }
+
+    /// Returns the other end of the client's connection, which behind a trusted balancer is the
+    /// balancer's address. Use this in place of `Channel.localAddress`.
+    public static SocketAddress localAddress(Channel channel) {
+        return isProxied(channel) ? channel.attr(DIALLED).get() : channel.localAddress();
+    }
+
+    /// Works like [#clientAddress], but returns the loopback address for a Unix socket. Null if the
+    /// channel is closed.
     public static @Nullable InetSocketAddress remoteAddress(Channel channel) {
-        SocketAddress remote = channel.remoteAddress();
+        SocketAddress remote = clientAddress(channel);
         return remote == null || remote instanceof InetSocketAddress
                 ? (InetSocketAddress) remote
                 : new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);

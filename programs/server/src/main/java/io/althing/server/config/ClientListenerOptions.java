@@ -1,5 +1,6 @@
 package io.althing.server.config;
 
+import io.althing.server.proxy.TrustedProxies;
 import java.time.Duration;
 import java.util.List;
 
@@ -11,6 +12,7 @@ import java.util.List;
 /// @param origins the origins of web pages that may call the API from a browser; `*` allows all
 /// @param hosts the host names that HTTP requests may address; `*` allows all, and an empty list
 ///     selects the default of each port
+/// @param proxies the proxies that may name the clients of their connections and requests
 /// @param callsMax the maximum number of open calls on one connection
 /// @param rangeBytesMax the maximum memory for one response; 0 means half of `rangesBytesMax`
 /// @param rangesBytesMax the maximum memory for all responses in flight; 0 means a quarter of the
@@ -26,6 +28,7 @@ public record ClientListenerOptions(
         boolean isExtensive,
         List<String> origins,
         List<String> hosts,
+        TrustedProxies proxies,
         int callsMax,
         long rangeBytesMax,
         long rangesBytesMax,

@@ -101,7 +101,8 @@ public record ServerConfig(
             @Nullable RootPassword rootPassword) {}
 
     /// Returns the rules that say which host names and origins this member accepts in HTTP
-    /// requests.
+    /// requests. Ports beyond loopback are guarded only with `--listen`, because members with the
+    /// older settings have always accepted every name there.
     public BrowserRules browserRules() {
         var own = Stream.of(urls.listenClient(), urls.advertiseClient(), urls.advertisePeer(), clients.metricsUrls())
                 .flatMap(List::stream);
@@ -111,7 +112,7 @@ public record ServerConfig(
         List<String> names = Stream.concat(Stream.concat(own, urls.shared().urls()), ofProtocols)
                 .map(url -> BrowserRules.hostName(url.substring(url.indexOf("://") + "://".length())))
                 .toList();
-        return new BrowserRules(clients.hosts(), names, clients.origins());
+        return new BrowserRules(clients.hosts(), names, clients.origins(), !urls.shared().listen().isEmpty());
     }
 
     /// Parses the flags of `serve`, without looking at environment variables.

@@ -1,5 +1,6 @@
 package io.althing.server.config;
 
+import io.althing.server.proxy.TrustedProxies;
 import io.althing.journal.disk.LocalDisk;
 import io.althing.node.DiskBudget;
 import io.althing.node.MemberOptions;
@@ -281,6 +282,15 @@ public final class ServerConfigParser {
         }
     }
 
+    private TrustedProxies proxies() {
+        try {
+            return TrustedProxies.parse(settings.list(Setting.TRUSTED_PROXY));
+        } catch (IllegalArgumentException e) {
+            configErrors.add("--trusted-proxy " + e.getMessage());
+            return TrustedProxies.NONE;
+        }
+    }
+
     private ClientListenerOptions clients() {
         return new ClientListenerOptions(
                 urls(Setting.LISTEN_METRICS_URLS),
@@ -288,6 +298,7 @@ public final class ServerConfigParser {
                 choice(Setting.METRICS, "basic", "extensive").equals("extensive"),
                 settings.list(Setting.CORS),
                 settings.list(Setting.HOST_WHITELIST),
+                proxies(),
                 (int) Math.min(number(Setting.MAX_CONCURRENT_STREAMS, 1, 1L << 32), Integer.MAX_VALUE),
                 rangeBytes(Setting.MAX_RANGE_BYTES),
                 rangeBytes(Setting.MAX_RANGES_BYTES),

@@ -69,6 +69,7 @@ public enum Setting {
     ENABLE_GRPC_GATEWAY("true", "serve the API as JSON under /v3"),
     CORS("", "origins whose pages may call the JSON API from a browser, or *"),
     HOST_WHITELIST("", "host names that HTTP requests may be for, or *; ports on loopback accept own names by default"),
+    TRUSTED_PROXY("", "NETWORK=proxy-protocol or NETWORK=forwarded: proxies that may name their clients"),
     MAX_CONCURRENT_STREAMS("10000", "most open calls on one connection"),
     GRPC_KEEPALIVE_MIN_TIME("5s", "a client that pings more often is disconnected"),
     GRPC_KEEPALIVE_INTERVAL("2h", "a silent client is pinged after this time; 0 for never"),
@@ -164,7 +165,7 @@ public enum Setting {
 
     /// Returns whether the flag may be repeated. Its values then form one list.
     public boolean isRepeatable() {
-        return List.of(LISTEN, ADVERTISE, PUBLISHED_AT).contains(this);
+        return List.of(LISTEN, ADVERTISE, PUBLISHED_AT, TRUSTED_PROXY).contains(this);
     }
 
     static @Nullable Setting of(String flag) {

@@ -1,5 +1,6 @@
 package io.althing.server.limit;
 
+import org.jspecify.annotations.Nullable;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.althing.node.transport.Channels;
 import io.althing.node.transport.NettyChannels;
@@ -40,6 +41,9 @@ public final class ConnectionLimits {
     private static final int MONITORS_MAX = 512;
 
     private static final AttributeKey<Integer> ROUNDS = AttributeKey.valueOf(ConnectionLimits.class, "rounds");
+
+    /// The address towards whose limit a connection counts.
+    private static final AttributeKey<InetAddress> COUNTED_FOR = AttributeKey.valueOf(ConnectionLimits.class, "client");
 
     private final ConnectionMemory memory;
     private final int max;
@@ -85,17 +89,42 @@ public final class ConnectionLimits {
     ///
     /// @return false if the connection is rejected; the caller must then close it
     public boolean admit(Channel channel) {
+        return admit(channel, false);
+    }
+
+    /// Works like [#admit] for the connection of a trusted proxy. It counts for no address until
+    /// [#assign] is called, because a proxy has the connections of many clients.
+    public boolean admitProxy(Channel channel) {
+        return admit(channel, true);
+    }
+
+    private boolean admit(Channel channel, boolean isProxy) {
         InetSocketAddress remote = NettyChannels.remoteAddress(channel);
         if (remote != null) {
-            InetAddress address = remote.getAddress();
-            if (!tryAcquire(address)) {
-                logRefusal(address);
+            if (!tryAcquire(channel, isProxy ? null : remote.getAddress())) {
+                logRefusal(remote.getAddress());
                 return false;
             }
-            channel.closeFuture().addListener(done -> release(address));
+            channel.closeFuture().addListener(done -> release(channel));
         }
         admitted.add(channel);
         channel.pipeline().addFirst(new FlowControl(memory, channel));
+        return true;
+    }
+
+    /// Counts an admitted connection for this client from now on. Call this on the connection's
+    /// event loop.
+    ///
+    /// @return false if the client has too many connections; the caller must then close this one
+    public synchronized boolean assign(Channel channel, InetAddress client) {
+        if (!channel.isOpen() || client.equals(channel.attr(COUNTED_FOR).get())) {
+            return true;
+        } else if (byAddress.getOrDefault(client, 0) >= perAddressMax) {
+            refused++;
+            logRefusal(client);
+            return false;
+        }
+        countFor(channel, client);
         return true;
     }
 
@@ -150,15 +179,23 @@ public final class ConnectionLimits {
 
     // Synchronized because listeners may use different event loops.
 
-    private synchronized boolean tryAcquire(InetAddress address) {
-        int same = byAddress.getOrDefault(address, 0);
-        if (open >= max || same >= perAddressMax) {
+    private synchronized boolean tryAcquire(Channel channel, @Nullable InetAddress address) {
+        if (open >= max || byAddress.getOrDefault(address, 0) >= perAddressMax) {
             refused++;
             return false;
         }
         open++;
-        byAddress.put(address, same + 1);
+        countFor(channel, address);
         return true;
+    }
+
+    private synchronized void countFor(Channel channel, @Nullable InetAddress address) {
+        if (channel.attr(COUNTED_FOR).getAndSet(address) instanceof InetAddress before) {
+            byAddress.computeIfPresent(before, (any, count) -> count == 1 ? null : count - 1);
+        }
+        if (address != null) {
+            byAddress.merge(address, 1, Integer::sum);
+        }
     }
 
     public synchronized int open() {
@@ -189,8 +226,8 @@ public final class ConnectionLimits {
         }
     }
 
-    private synchronized void release(InetAddress address) {
+    private synchronized void release(Channel channel) {
         open--;
-        byAddress.computeIfPresent(address, (any, count) -> count == 1 ? null : count - 1);
+        countFor(channel, null);
     }
 }

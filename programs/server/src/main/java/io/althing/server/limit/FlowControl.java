@@ -1,5 +1,6 @@
 package io.althing.server.limit;
 
+import io.althing.node.transport.NettyChannels;
 import io.althing.node.transport.Channels;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.usage.ClientMeter;
@@ -133,7 +134,7 @@ public final class FlowControl extends ChannelDuplexHandler {
     /// from any thread.
     Object owner() {
         String user = meter.userName();
-        return user.isEmpty() && channel.remoteAddress() instanceof InetSocketAddress address
+        return user.isEmpty() && NettyChannels.clientAddress(channel) instanceof InetSocketAddress address
                 ? address.getAddress()
                 : user;
     }
@@ -358,7 +359,7 @@ public final class FlowControl extends ChannelDuplexHandler {
     }
 
     String client() {
-        return String.valueOf(channel.remoteAddress());
+        return String.valueOf(NettyChannels.clientAddress(channel));
     }
 
     /// Closes the socket directly, bypassing the TLS and gRPC handlers, which would wait for the

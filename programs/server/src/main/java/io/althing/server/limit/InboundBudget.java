@@ -1,5 +1,7 @@
 package io.althing.server.limit;
 
+import java.util.function.Function;
+import io.grpc.Attributes;
 import io.althing.store.memory.MemoryLease;
 import io.althing.store.memory.MemoryPool;
 import io.grpc.Grpc;
@@ -16,6 +18,10 @@ public final class InboundBudget extends ServerStreamTracer.Factory {
     /// A message up to this size needs no lease, because [GrpcMemory] charges more for each call.
     private static final int FREE_BYTES = 2 << 10;
 
+    /// On the connection of a trusted HTTP proxy, finds the client of a call from the call's headers.
+    public static final Attributes.Key<Function<Metadata, InetSocketAddress>> CLIENT_OF_CALL =
+            Attributes.Key.create("althing-client-of-call");
+
     private final MemoryPool pool;
 
     public InboundBudget(MemoryPool pool) {
@@ -24,7 +30,7 @@ public final class InboundBudget extends ServerStreamTracer.Factory {
 
     @Override
     public ServerStreamTracer newServerStreamTracer(String fullMethodName, Metadata headers) {
-        return new PartialMessages();
+        return new PartialMessages(headers);
     }
 
     /// gRPC reports the parts of messages and the end of a stream on the connection's event loop.
@@ -34,9 +40,20 @@ public final class InboundBudget extends ServerStreamTracer.Factory {
         private @Nullable MemoryLease lease;
         private long receivedBytes;
 
+        /// Null once the call has started.
+        private volatile @Nullable Metadata headers;
+
+        PartialMessages(Metadata headers) {
+            this.headers = headers;
+        }
+
         @Override
         public void serverCallStarted(ServerCallInfo<?, ?> call) {
-            client = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+            var forwarded = call.getAttributes().get(CLIENT_OF_CALL);
+            client = forwarded != null && headers instanceof Metadata received
+                    ? forwarded.apply(received)
+                    : call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+            headers = null;
             hasOneRequest = call.getMethodDescriptor().getType().clientSendsOneMessage();
         }
 

@@ -1,5 +1,6 @@
 package io.althing.server.listener;
 
+import io.althing.server.proxy.ForwardedCalls;
 import io.althing.node.transport.NettyChannels;
 import io.althing.platform.expansion.CountedRequests;
 import io.althing.platform.grpc.CoalescingBufferAllocator;
@@ -90,6 +91,7 @@ record GrpcPorts(
                 // row, and all other connections would wait while a thousand requests are decoded.
                 .withChildOption(
                         ChannelOption.RECVBUF_ALLOCATOR, new AdaptiveRecvByteBufAllocator().maxMessagesPerRead(1))
+                .addTransportFilter(ProtocolDetector.resolvingProxies())
                 .addTransportFilter(CoalescingBufferAllocator.transportFilter())
                 .addTransportFilter(
                         UsageInterceptor.connections(protocols.context().userMeters()))
@@ -105,6 +107,7 @@ record GrpcPorts(
                         optionalTls,
                         config.tls().isCertificateLogin(),
                         connectionLimits,
+                        config.clients().proxies(),
                         httpRules,
                         admitsHandshake))
                 // Do not accept compressed requests, because a few bytes could expand to a huge message. etcd's
@@ -131,6 +134,9 @@ record GrpcPorts(
         }
         if (tracing != null) {
             builder.addStreamTracerFactory(tracing);
+        }
+        if (!config.clients().proxies().forwarded().networks().isEmpty()) {
+            builder.intercept(new ForwardedCalls());
         }
         MemoryPool work = protocols.context().member().memory(HeapShare.WORK);
         services.forEach(service -> builder.addService(CountedRequests.of(service, work)));

@@ -1,5 +1,6 @@
 package io.althing.server.listener;
 
+import io.althing.platform.endpoint.ClientRoute;
 import io.althing.node.transport.Channels;
 import io.althing.platform.endpoint.BrowserRules;
 import io.netty.buffer.Unpooled;
@@ -43,7 +44,8 @@ final class HttpAccessFilter extends ChannelDuplexHandler {
         BrowserRules.Denial denial = rules.check(
                 request,
                 context.channel().parent().localAddress(),
-                context.pipeline().get(SslHandler.class) != null);
+                context.pipeline().get(SslHandler.class) != null
+                        || request.headers().contains(ClientRoute.FORWARDED_SCHEME, "https", false));
         if (denial != null) {
             answer(context, request, HttpResponseStatus.valueOf(denial.status()), denial.text());
         } else if (origin != null && request.method().equals(HttpMethod.OPTIONS)) {

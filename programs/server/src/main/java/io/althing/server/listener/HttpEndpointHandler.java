@@ -1,5 +1,7 @@
 package io.althing.server.listener;
 
+import java.net.InetSocketAddress;
+import io.althing.node.transport.NettyChannels;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.HttpEndpoint;
 import io.althing.platform.endpoint.HttpExchange;
@@ -70,7 +72,11 @@ final class HttpEndpointHandler extends SimpleChannelInboundHandler<FullHttpRequ
     @Override
     protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
         counts.countRequest();
-        open = new RouteExchange(context, request, client, workMemory);
+        // Each request on the connection of an HTTP proxy can have another client.
+        var current = NettyChannels.remoteAddress(context.channel()) instanceof InetSocketAddress remote
+                ? new ClientConnection(remote.getAddress().getHostAddress(), client.certificateUser(), client.meter())
+                : client;
+        open = new RouteExchange(context, request, current, workMemory);
         if (request.decoderResult().isSuccess()) {
             open.serve(handler);
         } else {

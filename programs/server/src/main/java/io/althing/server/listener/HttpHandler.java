@@ -173,7 +173,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         }
         GatewayResponse answer = new GatewayResponse(context, isKept);
         open = answer;
-        String from = context.channel().remoteAddress() instanceof InetSocketAddress remote
+        String from = NettyChannels.clientAddress(context.channel()) instanceof InetSocketAddress remote
                 ? remote.getAddress().getHostAddress()
                 : "";
         if (isGrpcWeb(request)) {

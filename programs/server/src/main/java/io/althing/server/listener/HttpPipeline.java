@@ -1,5 +1,6 @@
 package io.althing.server.listener;
 
+import io.althing.server.proxy.ForwardedRequests;
 import io.althing.server.limit.FlowControl;
 import io.althing.server.limit.RequestDeadline;
 import io.althing.server.limit.RequestSequence;
@@ -30,6 +31,7 @@ final class HttpPipeline {
                 new IdleTimeout(sequence::isBusy),
                 aggregator,
                 sequence,
+                new ForwardedRequests(),
                 new HttpAccessFilter(httpRules),
                 handler);
     }

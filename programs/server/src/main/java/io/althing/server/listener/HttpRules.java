@@ -33,6 +33,7 @@ record HttpRules(BrowserRules browsers, BooleanSupplier isAuthOn) {
             return new BrowserRules.Denial(
                     403, "authentication is on: health checks and transactions may call only pages such as /health\n");
         }
-        return browsers.check(request.method().name(), request.headers()::get, listening, isEncrypted);
+        BrowserRules rules = browsers.guardsNetworks() && isAuthOn.getAsBoolean() ? browsers.withLogins() : browsers;
+        return rules.check(request.method().name(), request.headers()::get, listening, isEncrypted);
     }
 }

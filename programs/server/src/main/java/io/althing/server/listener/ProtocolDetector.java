@@ -1,5 +1,7 @@
 package io.althing.server.listener;
 
+import io.althing.server.proxy.ForwardedCalls;
+import io.althing.server.proxy.TrustedProxies;
 import io.althing.node.transport.Channels;
 import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.endpoint.CertificateUser;
@@ -52,6 +54,7 @@ record ProtocolDetector(
         @Nullable OptionalTls optionalTls,
         boolean isCertificateLogin,
         ConnectionLimits connectionLimits,
+        TrustedProxies proxies,
         HttpRules httpRules,
         BooleanSupplier admitsHandshake)
         implements InternalProtocolNegotiator.ProtocolNegotiator {
@@ -105,6 +108,19 @@ record ProtocolDetector(
         };
     }
 
+    /// Returns a filter that replaces the addresses of a trusted proxy by those of its client. It
+    /// must come before all filters that read these addresses.
+    static ServerTransportFilter resolvingProxies() {
+        return new ServerTransportFilter() {
+            @Override
+            public Attributes transportReady(Attributes connection) {
+                return connection.get(CHANNEL) instanceof Channel channel
+                        ? ForwardedCalls.describe(connection, channel)
+                        : connection;
+            }
+        };
+    }
+
     @Override
     public AsciiString scheme() {
         return grpc.scheme();
@@ -133,7 +149,7 @@ record ProtocolDetector(
 
         @Override
         public void handlerAdded(ChannelHandlerContext context) {
-            if (!connectionLimits.admit(context.channel())) {
+            if (!proxies.admit(context.channel(), connectionLimits)) {
                 Channels.close(context);
                 return;
             }

@@ -1,5 +1,6 @@
 package io.althing.server.listener;
 
+import io.althing.server.proxy.TrustedProxies;
 import io.althing.node.transport.Channels;
 import io.althing.node.transport.NettyChannels;
 import io.althing.platform.Protocol;
@@ -61,6 +62,7 @@ final class ProtocolListener {
     private final OptionalTls optionalTls;
     private final boolean isCertificateLogin;
     private final ConnectionLimits connectionLimits;
+    private final TrustedProxies proxies;
     private final HttpRules httpRules;
     private final OpenPorts openPorts;
     private final Map<String, List<Channel>> ports = new TreeMap<>();
@@ -77,6 +79,7 @@ final class ProtocolListener {
             OptionalTls optionalTls,
             boolean isCertificateLogin,
             ConnectionLimits connectionLimits,
+            TrustedProxies proxies,
             HttpRules httpRules,
             OpenPorts openPorts) {
         this.openPorts = openPorts;
@@ -85,6 +88,7 @@ final class ProtocolListener {
         this.optionalTls = optionalTls;
         this.isCertificateLogin = isCertificateLogin;
         this.connectionLimits = connectionLimits;
+        this.proxies = proxies;
         this.httpRules = httpRules;
     }
 
@@ -204,7 +208,7 @@ final class ProtocolListener {
                         .option(ChannelOption.AUTO_READ, false)
                         .childOption(ChannelOption.TCP_NODELAY, true)
                         .childHandler(NettyChannels.initializer(channel -> {
-                            if (!connectionLimits.admit(channel)) {
+                            if (!proxies.admit(channel, connectionLimits)) {
                                 Channels.close(channel);
                                 return;
                             }

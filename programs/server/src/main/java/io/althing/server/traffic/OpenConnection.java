@@ -1,5 +1,6 @@
 package io.althing.server.traffic;
 
+import java.util.function.Supplier;
 import io.althing.platform.usage.ClientMeter;
 import io.grpc.Attributes;
 import java.util.List;
@@ -12,7 +13,7 @@ public final class OpenConnection implements AutoCloseable {
     /// The key under which the attributes of a gRPC connection, and of its calls, hold this object.
     public static final Attributes.Key<OpenConnection> OF_CALL = Attributes.Key.create("althing-open-connection");
 
-    final String address;
+    final Supplier<String> address;
     final long sinceMillis;
     final ClientMeter meter;
 
@@ -22,8 +23,9 @@ public final class OpenConnection implements AutoCloseable {
 
     /// Creates a connection that has not used any protocol yet.
     ///
-    /// @param address the client's IP address; empty for a Unix socket
-    OpenConnection(String address, long sinceMillis, ClientMeter meter, Set<OpenConnection> all) {
+    /// @param address returns the client's IP address, which a proxy may name later; empty for a
+    ///     Unix socket
+    OpenConnection(Supplier<String> address, long sinceMillis, ClientMeter meter, Set<OpenConnection> all) {
         this.address = address;
         this.sinceMillis = sinceMillis;
         this.meter = meter;

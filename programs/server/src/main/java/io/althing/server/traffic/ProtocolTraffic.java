@@ -1,5 +1,7 @@
 package io.althing.server.traffic;
 
+import java.util.function.Supplier;
+import io.althing.node.transport.NettyChannels;
 import io.althing.node.Member;
 import io.althing.platform.Protocol;
 import io.althing.platform.metrics.MetricsSource;
@@ -81,14 +83,14 @@ public final class ProtocolTraffic implements MetricsSource {
 
     /// Starts tracking a connection. The tracking ends when the channel closes.
     public OpenConnection connect(Channel channel, ClientMeter meter) {
-        OpenConnection connection = connect(channel.remoteAddress(), meter);
+        OpenConnection connection = connect(() -> NettyChannels.clientAddress(channel), meter);
         channel.closeFuture().addListener(_ -> connection.close());
         return connection;
     }
 
-    private OpenConnection connect(@Nullable SocketAddress remote, ClientMeter meter) {
-        String address =
-                remote instanceof InetSocketAddress tcp ? tcp.getAddress().getHostAddress() : "";
+    private OpenConnection connect(Supplier<@Nullable SocketAddress> remote, ClientMeter meter) {
+        Supplier<String> address =
+                () -> remote.get() instanceof InetSocketAddress tcp ? tcp.getAddress().getHostAddress() : "";
         return new OpenConnection(address, clock.millis(), meter, connections);
     }
 
@@ -99,7 +101,7 @@ public final class ProtocolTraffic implements MetricsSource {
             @Override
             public Attributes transportReady(Attributes transport) {
                 var connection =
-                        connect(transport.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR), UsageInterceptor.meterOf(transport));
+                        connect(() -> transport.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR), UsageInterceptor.meterOf(transport));
                 return transport.toBuilder()
                         .set(OpenConnection.OF_CALL, connection)
                         .build();
@@ -160,10 +162,11 @@ public final class ProtocolTraffic implements MetricsSource {
         Map<List<Object>, Client> groups = new HashMap<>();
         for (OpenConnection each : connections) {
             List<String> users = each.meter.userNames();
+            String address = each.address.get();
             for (ProtocolCounts protocol : each.protocols()) {
                 groups.merge(
-                        List.of(protocol.name, each.address, users),
-                        new Client(protocol.name, each.address, users, 1, each.sinceMillis),
+                        List.of(protocol.name, address, users),
+                        new Client(protocol.name, address, users, 1, each.sinceMillis),
                         (known, added) -> new Client(
                                 known.protocol(),
                                 known.address(),

@@ -2,6 +2,8 @@ package io.althing.server.limit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.Stream;
+import java.net.InetAddress;
 import io.althing.store.memory.MemoryPools;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.net.InetSocketAddress;
@@ -34,6 +36,22 @@ class ConnectionLimitsTest {
         assertThat(connectionLimits.admit(from("10.0.0.2"))).isTrue();
         open.getFirst().close();
         assertThat(connectionLimits.admit(from("10.0.0.1"))).isTrue();
+    }
+
+    @Test
+    void behindAProxyTheLimitOfAnAddressIsThatOfTheClient() {
+        ConnectionLimits connectionLimits = new ConnectionLimits(4, 2, new ConnectionMemory(new MemoryPools()));
+        List<EmbeddedChannel> open = Stream.generate(() -> from("10.0.0.1")).limit(4).toList();
+        assertThat(open).allMatch(connectionLimits::admitProxy);
+        assertThat(connectionLimits.admitProxy(from("10.0.0.1"))).isFalse();
+        InetAddress client = InetAddress.ofLiteral("192.0.2.1");
+        assertThat(open).map(each -> connectionLimits.assign(each, client)).containsExactly(true, true, false, false);
+
+        assertThat(connectionLimits.assign(open.get(0), InetAddress.ofLiteral("192.0.2.2"))).isTrue();
+        assertThat(connectionLimits.assign(open.get(2), client)).isTrue();
+        open.get(1).close();
+        assertThat(connectionLimits.assign(open.get(3), client)).isTrue();
+        assertThat(connectionLimits.open()).isEqualTo(3);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.althing.server.listener;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.server.proxy.TrustedProxies;
 import io.althing.platform.endpoint.BrowserRules;
 import io.althing.server.limit.ConnectionLimits;
 import io.althing.server.limit.ConnectionMemory;
@@ -33,6 +34,7 @@ class ProtocolDetectorTest {
                 null,
                 false,
                 ConnectionLimits.ofThisMachine(new ConnectionMemory(new MemoryPools())),
+                TrustedProxies.NONE,
                 new HttpRules(new BrowserRules(List.of(), List.of(), List.of()), () -> false),
                 () -> {
                     checks.countDown();

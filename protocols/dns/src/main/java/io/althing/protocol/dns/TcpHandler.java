@@ -1,5 +1,6 @@
 package io.althing.protocol.dns;
 
+import io.althing.node.transport.NettyChannels;
 import io.althing.node.transport.Channels;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
@@ -24,7 +25,7 @@ final class TcpHandler extends SimpleChannelInboundHandler<ByteBuf> {
         if (!context.channel().isOpen()) {
             return;
         }
-        InetAddress source = context.channel().remoteAddress() instanceof InetSocketAddress remote
+        InetAddress source = NettyChannels.clientAddress(context.channel()) instanceof InetSocketAddress remote
                 ? remote.getAddress()
                 : InetAddress.getLoopbackAddress();
         // Reject short messages: in a stream of zeros, every two bytes form a message, which would fill the shared

@@ -1,5 +1,6 @@
 package io.althing.protocol.redis.connection;
 
+import io.althing.node.transport.NettyChannels;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.althing.feature.redis.state.command.RedisWords;
 import io.althing.feature.redis.state.reply.RedisReply;
@@ -340,7 +341,7 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
 
     /// Returns the client's address and port. Thread-safe.
     String remoteAddress() {
-        return channel.remoteAddress() instanceof InetSocketAddress address
+        return NettyChannels.clientAddress(channel) instanceof InetSocketAddress address
                 ? address.getHostString() + ":" + address.getPort()
                 : "";
     }

@@ -1,5 +1,6 @@
 package io.althing.protocol.rocketmq.classic;
 
+import io.althing.node.transport.NettyChannels;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.messaging.service.MessagingAccess;
 import io.althing.feature.messaging.state.MessagingModule;
@@ -72,7 +73,7 @@ final class ClassicGroups {
         }
         var member = new GroupMember(
                 NetUtil.toSocketAddressString(
-                        (InetSocketAddress) call.connection().channel.remoteAddress()),
+                        (InetSocketAddress) NettyChannels.clientAddress(call.connection().channel)),
                 call.request().language(),
                 call.request().version(),
                 RemotingJson.text(consumer, "messageModel").equalsIgnoreCase("BROADCASTING"),

@@ -1,5 +1,6 @@
 package io.althing.protocol.rocketmq.classic;
 
+import io.althing.node.transport.NettyChannels;
 import io.althing.feature.messaging.service.MessagingAccess;
 import io.althing.feature.messaging.state.MessagingOperation;
 import io.althing.feature.messaging.state.MessagingOperation.Publish;
@@ -92,7 +93,7 @@ final class ClassicSends {
         if (type == RemotingRequest.SEND_BATCH || Boolean.parseBoolean(request.text("batch", ""))) {
             return sendBatch(call, topic);
         }
-        Sent sent = ClassicMessages.read(request, call.connection().channel.remoteAddress());
+        Sent sent = ClassicMessages.read(request, NettyChannels.clientAddress(call.connection().channel));
         if (group != null) {
             return sendRetry(call, group, sent);
         }
@@ -134,7 +135,7 @@ final class ClassicSends {
 
     private CompletableFuture<RemotingReply> sendBatch(ClassicCall call, String topic) {
         var batch = ClassicMessages.readBatch(
-                call.request(), call.connection().channel.remoteAddress());
+                call.request(), NettyChannels.clientAddress(call.connection().channel));
         if (batch.stream().anyMatch(each -> deliverAtMillis(each) != 0)) {
             throw RemotingResult.BAD_MESSAGE.because("a batch has no delayed messages: send them one by one");
         }
@@ -293,7 +294,7 @@ final class ClassicSends {
         return access.reports(
                 1,
                 "",
-                session == null ? String.valueOf(call.connection().channel.remoteAddress()) : session.client);
+                session == null ? String.valueOf(NettyChannels.clientAddress(call.connection().channel)) : session.client);
     }
 
     private static boolean isOrderly(ClassicCall call, String group) {

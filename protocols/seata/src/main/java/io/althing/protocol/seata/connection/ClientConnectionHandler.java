@@ -1,5 +1,6 @@
 package io.althing.protocol.seata.connection;
 
+import io.althing.node.transport.NettyChannels;
 import io.althing.feature.transactions.state.model.BranchCall;
 import io.althing.node.metrics.LogThrottle;
 import io.althing.node.transport.Channels;
@@ -72,7 +73,7 @@ public final class ClientConnectionHandler extends SimpleChannelInboundHandler<F
         this.environment = environment;
         this.client = client;
         this.channel = channel;
-        this.memberAddress = channel.localAddress() instanceof InetSocketAddress address
+        this.memberAddress = NettyChannels.localAddress(channel) instanceof InetSocketAddress address
                 ? address.getAddress().getHostAddress() + ":" + address.getPort()
                 : "127.0.0.1:0";
     }

@@ -1,5 +1,6 @@
 package io.althing.protocol.zookeeper.connection;
 
+import io.althing.node.transport.NettyChannels;
 import io.althing.node.metrics.LogThrottle;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.RequestErrors;
@@ -98,7 +99,7 @@ final class RequestThrottle {
             LOG.log(
                     System.Logger.Level.WARNING,
                     "event=zookeeper_client_refused client={0} reason=\"{1}\"",
-                    channel.remoteAddress(),
+                    NettyChannels.clientAddress(channel),
                     reason);
         }
     }

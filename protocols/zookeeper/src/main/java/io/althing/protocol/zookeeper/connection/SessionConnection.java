@@ -1,5 +1,6 @@
 package io.althing.protocol.zookeeper.connection;
 
+import io.althing.node.transport.NettyChannels;
 import io.althing.feature.zookeeper.state.ZooKeeperError;
 import io.althing.node.Outcome;
 import io.althing.node.WriteSource;
@@ -309,7 +310,7 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
 
     /// Returns the client's IP address and port.
     private String address() {
-        String address = String.valueOf(channel.remoteAddress());
+        String address = String.valueOf(NettyChannels.clientAddress(channel));
         return address.substring(address.indexOf('/') + 1);
     }
 

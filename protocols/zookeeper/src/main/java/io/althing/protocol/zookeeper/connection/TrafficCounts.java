@@ -1,5 +1,6 @@
 package io.althing.protocol.zookeeper.connection;
 
+import io.althing.node.transport.NettyChannels;
 import io.althing.feature.zookeeper.state.ZooKeeperError;
 import io.althing.node.metrics.Histogram;
 import io.althing.protocol.zookeeper.wire.Response;
@@ -79,7 +80,7 @@ public final class TrafficCounts {
 
     void opened(Channel channel) {
         if (channel.pipeline().get(SslHandler.class) == null) {
-            boolean isRemote = channel.remoteAddress() instanceof InetSocketAddress remote
+            boolean isRemote = NettyChannels.clientAddress(channel) instanceof InetSocketAddress remote
                     && !remote.getAddress().isLoopbackAddress();
             count(isRemote ? Event.NON_MTLS_REMOTE_CONN_COUNT : Event.NON_MTLS_LOCAL_CONN_COUNT, 1);
         }
