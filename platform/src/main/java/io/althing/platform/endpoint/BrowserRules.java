@@ -1,6 +1,5 @@
 package io.althing.platform.endpoint;
 
-import java.util.regex.Pattern;
 import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Protects an HTTP port from malicious web pages, which can send requests to anything that the

@@ -1,7 +1,7 @@
 package io.althing.platform.endpoint;
 
-import io.grpc.Attributes;
 import io.althing.node.transport.NettyChannels;
+import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.ServerCall;
 import io.netty.channel.Channel;
@@ -64,7 +64,9 @@ public record ClientRoute(
         String host = request.headers().get(HttpHeaderNames.HOST, "");
         String forwarded = request.headers().get(FORWARDED_SCHEME);
         // By default, nginx sends HTTP/1.0 with the name of its `upstream` block, which no client can resolve.
-        if (request.protocolVersion().equals(HttpVersion.HTTP_1_0) && host.matches("[\\w-]+") && !request.headers().contains(FORWARDED_HOST)) {
+        if (request.protocolVersion().equals(HttpVersion.HTTP_1_0)
+                && host.matches("[\\w-]+")
+                && !request.headers().contains(FORWARDED_HOST)) {
             return connection;
         }
         String scheme = channel.pipeline().get(SslHandler.class) == null ? "http" : "https";

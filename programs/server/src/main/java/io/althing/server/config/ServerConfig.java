@@ -112,7 +112,11 @@ public record ServerConfig(
         List<String> names = Stream.concat(Stream.concat(own, urls.shared().urls()), ofProtocols)
                 .map(url -> BrowserRules.hostName(url.substring(url.indexOf("://") + "://".length())))
                 .toList();
-        return new BrowserRules(clients.hosts(), names, clients.origins(), !urls.shared().listen().isEmpty());
+        return new BrowserRules(
+                clients.hosts(),
+                names,
+                clients.origins(),
+                !urls.shared().listen().isEmpty());
     }
 
     /// Parses the flags of `serve`, without looking at environment variables.

@@ -1,6 +1,5 @@
 package io.althing.server.config;
 
-import io.althing.server.proxy.TrustedProxies;
 import io.althing.journal.disk.LocalDisk;
 import io.althing.node.DiskBudget;
 import io.althing.node.MemberOptions;
@@ -10,6 +9,7 @@ import io.althing.node.maintenance.CompactionPolicy;
 import io.althing.node.maintenance.HistoryRetention;
 import io.althing.platform.settings.GoDuration;
 import io.althing.platform.settings.ListenUrl;
+import io.althing.server.proxy.TrustedProxies;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.memory.HeapShare;
 import java.nio.file.InvalidPathException;

@@ -1,6 +1,5 @@
 package io.althing.server.limit;
 
-import org.jspecify.annotations.Nullable;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.althing.node.transport.Channels;
 import io.althing.node.transport.NettyChannels;
@@ -20,6 +19,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Limits the number of client connections, so that they cannot exhaust file descriptors or memory.
 /// One IP address may have at most half of the connections. A connection that exceeds a limit is

@@ -1,7 +1,7 @@
 package io.althing.server.limit;
 
-import io.althing.node.transport.NettyChannels;
 import io.althing.node.transport.Channels;
+import io.althing.node.transport.NettyChannels;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.usage.ClientMeter;
 import io.althing.store.data.Limit;

@@ -1,14 +1,14 @@
 package io.althing.server.limit;
 
-import java.util.function.Function;
-import io.grpc.Attributes;
 import io.althing.store.memory.MemoryLease;
 import io.althing.store.memory.MemoryPool;
+import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import java.net.InetSocketAddress;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Leases memory for the gRPC messages that no service has received yet. gRPC reopens a call's

@@ -104,7 +104,14 @@ public final class ClientListener implements AutoCloseable {
         this.openPorts = new OpenPorts(config, member);
         this.slowStart = new SlowStart(member.condition().warmth(), System::nanoTime);
         this.protocolListener = new ProtocolListener(
-                loops, tls, optionalTls, config.tls().isCertificateLogin(), connectionLimits, config.clients().proxies(), httpRules, openPorts);
+                loops,
+                tls,
+                optionalTls,
+                config.tls().isCertificateLogin(),
+                connectionLimits,
+                config.clients().proxies(),
+                httpRules,
+                openPorts);
     }
 
     /// Opens all ports.

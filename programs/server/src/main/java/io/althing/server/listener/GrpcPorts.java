@@ -1,6 +1,5 @@
 package io.althing.server.listener;
 
-import io.althing.server.proxy.ForwardedCalls;
 import io.althing.node.transport.NettyChannels;
 import io.althing.platform.expansion.CountedRequests;
 import io.althing.platform.grpc.CoalescingBufferAllocator;
@@ -8,6 +7,7 @@ import io.althing.platform.usage.UsageInterceptor;
 import io.althing.server.config.ServerConfig;
 import io.althing.server.limit.ConnectionLimits;
 import io.althing.server.limit.InboundBudget;
+import io.althing.server.proxy.ForwardedCalls;
 import io.althing.server.telemetry.GrpcMetrics;
 import io.althing.server.telemetry.Tracing;
 import io.althing.server.tls.ClientTls;

@@ -1,8 +1,8 @@
 package io.althing.server.listener;
 
-import io.althing.platform.endpoint.ClientRoute;
 import io.althing.node.transport.Channels;
 import io.althing.platform.endpoint.BrowserRules;
+import io.althing.platform.endpoint.ClientRoute;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;

@@ -1,9 +1,9 @@
 package io.althing.server.listener;
 
-import io.althing.server.proxy.ForwardedRequests;
 import io.althing.server.limit.FlowControl;
 import io.althing.server.limit.RequestDeadline;
 import io.althing.server.limit.RequestSequence;
+import io.althing.server.proxy.ForwardedRequests;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.handler.codec.http.HttpServerCodec;

@@ -1,7 +1,5 @@
 package io.althing.server.listener;
 
-import io.althing.server.proxy.ForwardedCalls;
-import io.althing.server.proxy.TrustedProxies;
 import io.althing.node.transport.Channels;
 import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.endpoint.CertificateUser;
@@ -10,6 +8,8 @@ import io.althing.platform.usage.UsageInterceptor;
 import io.althing.server.limit.ConnectionLimits;
 import io.althing.server.limit.FlowControl;
 import io.althing.server.limit.GrpcMemory;
+import io.althing.server.proxy.ForwardedCalls;
+import io.althing.server.proxy.TrustedProxies;
 import io.althing.server.tls.ClientTls;
 import io.althing.store.data.Limit;
 import io.grpc.Attributes;

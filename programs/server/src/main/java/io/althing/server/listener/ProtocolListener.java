@@ -1,6 +1,5 @@
 package io.althing.server.listener;
 
-import io.althing.server.proxy.TrustedProxies;
 import io.althing.node.transport.Channels;
 import io.althing.node.transport.NettyChannels;
 import io.althing.platform.Protocol;
@@ -15,6 +14,7 @@ import io.althing.server.address.OpenPorts;
 import io.althing.server.limit.ConnectionLimits;
 import io.althing.server.limit.FlowControl;
 import io.althing.server.listener.RunningProtocols.RunningProtocol;
+import io.althing.server.proxy.TrustedProxies;
 import io.althing.server.tls.ClientTls;
 import io.althing.server.traffic.ProtocolCounts;
 import io.althing.store.memory.HeapShare;

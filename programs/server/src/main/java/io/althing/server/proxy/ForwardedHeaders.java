@@ -45,7 +45,8 @@ record ForwardedHeaders(@Nullable InetAddress client, String scheme, String host
     /// @throws IllegalArgumentException if a header is malformed, or if two contradict each other
     static ForwardedHeaders parse(Function<String, List<String>> headers, TargetNetworks proxies) {
         List<Map<String, String>> elements = elements(String.join(",", headers.apply(STANDARD)));
-        List<String> ofStandard = elements.stream().map(each -> each.getOrDefault("for", "")).toList();
+        List<String> ofStandard =
+                elements.stream().map(each -> each.getOrDefault("for", "")).toList();
         int hop = clientHop(ofStandard, proxies);
         Map<String, String> standard = hop < 0 ? Map.of() : elements.get(hop);
         InetAddress client = hop < 0 ? null : address(ofStandard.get(hop));

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 final class ProxyHeader {
     /// The first bytes of version 1 and of version 2.
     private static final List<byte[]> SIGNATURES = List.of(
-            "PROXY ".getBytes(StandardCharsets.US_ASCII), new byte[] {13, 10, 13, 10, 0, 13, 10, 'Q', 'U', 'I', 'T', 10});
+            "PROXY ".getBytes(StandardCharsets.US_ASCII),
+            new byte[] {13, 10, 13, 10, 0, 13, 10, 'Q', 'U', 'I', 'T', 10});
 
     /// Balancers add a few hundred bytes about TLS or the client's network.
     private static final int EXTENSION_BYTES_MAX = 4 << 10;

@@ -39,11 +39,14 @@ public record TrustedProxies(TargetNetworks proxyProtocol, TargetNetworks forwar
         List<TargetNetworks.Network> forwarded = new ArrayList<>();
         for (String entry : entries) {
             String[] parts = entry.split("=", -1);
-            if (parts.length != 2 || parts[0].isBlank() || !List.of(PROXY_PROTOCOL, FORWARDED).contains(parts[1])) {
+            if (parts.length != 2
+                    || parts[0].isBlank()
+                    || !List.of(PROXY_PROTOCOL, FORWARDED).contains(parts[1])) {
                 throw new IllegalArgumentException("has \"" + entry + "\" where NETWORK=" + PROXY_PROTOCOL
                         + " or NETWORK=" + FORWARDED + " is expected, such as 10.0.0.7=" + FORWARDED);
             }
-            TargetNetworks.Network network = TargetNetworks.parse(parts[0]).networks().getFirst();
+            TargetNetworks.Network network =
+                    TargetNetworks.parse(parts[0]).networks().getFirst();
             if (network.bits() == 0) {
                 throw new IllegalArgumentException("has \"" + entry + "\", which would let every client forge its"
                         + " address: name only the addresses of the proxies");
@@ -59,7 +62,8 @@ public record TrustedProxies(TargetNetworks proxyProtocol, TargetNetworks forwar
     ///
     /// @return false if the connection is rejected; the caller must then close it
     public boolean admit(Channel channel, ConnectionLimits limits) {
-        InetAddress sender = NettyChannels.clientAddress(channel) instanceof InetSocketAddress tcp ? tcp.getAddress() : null;
+        InetAddress sender =
+                NettyChannels.clientAddress(channel) instanceof InetSocketAddress tcp ? tcp.getAddress() : null;
         boolean isBalancer = sender != null && proxyProtocol.contains(sender);
         boolean isProxy = isBalancer || (sender != null && forwarded.contains(sender));
         if (!(isProxy ? limits.admitProxy(channel) : limits.admit(channel))) {

@@ -46,7 +46,9 @@ final class TlsHandshakeHandler extends AbstractSniHandler<TlsContexts> {
         boolean isText = first >= 'A' && first <= 'Z';
         resources
                 .failures()
-                .log(NettyChannels.clientAddress(context.channel()), isText ? "it does not speak TLS" : "it sent no handshake");
+                .log(
+                        NettyChannels.clientAddress(context.channel()),
+                        isText ? "it does not speak TLS" : "it sent no handshake");
         if (isText && resources.connectionKind() == ConnectionKind.CLIENT) {
             context.writeAndFlush(Unpooled.wrappedBuffer(PLAIN)).addListener(ChannelFutureListener.CLOSE);
         } else {

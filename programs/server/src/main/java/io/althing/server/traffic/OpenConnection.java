@@ -1,10 +1,10 @@
 package io.althing.server.traffic;
 
-import java.util.function.Supplier;
 import io.althing.platform.usage.ClientMeter;
 import io.grpc.Attributes;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// An open client connection in the traffic statistics. Several protocols share the client port, so

@@ -1,8 +1,7 @@
 package io.althing.server.traffic;
 
-import java.util.function.Supplier;
-import io.althing.node.transport.NettyChannels;
 import io.althing.node.Member;
+import io.althing.node.transport.NettyChannels;
 import io.althing.platform.Protocol;
 import io.althing.platform.metrics.MetricsSource;
 import io.althing.platform.metrics.PrometheusText;
@@ -29,6 +28,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -89,8 +89,8 @@ public final class ProtocolTraffic implements MetricsSource {
     }
 
     private OpenConnection connect(Supplier<@Nullable SocketAddress> remote, ClientMeter meter) {
-        Supplier<String> address =
-                () -> remote.get() instanceof InetSocketAddress tcp ? tcp.getAddress().getHostAddress() : "";
+        Supplier<String> address = () ->
+                remote.get() instanceof InetSocketAddress tcp ? tcp.getAddress().getHostAddress() : "";
         return new OpenConnection(address, clock.millis(), meter, connections);
     }
 
@@ -100,8 +100,8 @@ public final class ProtocolTraffic implements MetricsSource {
         return new ServerTransportFilter() {
             @Override
             public Attributes transportReady(Attributes transport) {
-                var connection =
-                        connect(() -> transport.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR), UsageInterceptor.meterOf(transport));
+                var connection = connect(
+                        () -> transport.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR), UsageInterceptor.meterOf(transport));
                 return transport.toBuilder()
                         .set(OpenConnection.OF_CALL, connection)
                         .build();

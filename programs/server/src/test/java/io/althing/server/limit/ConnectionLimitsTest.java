@@ -2,14 +2,14 @@ package io.althing.server.limit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.stream.Stream;
-import java.net.InetAddress;
 import io.althing.store.memory.MemoryPools;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ConnectionLimitsTest {
@@ -41,13 +41,15 @@ class ConnectionLimitsTest {
     @Test
     void behindAProxyTheLimitOfAnAddressIsThatOfTheClient() {
         ConnectionLimits connectionLimits = new ConnectionLimits(4, 2, new ConnectionMemory(new MemoryPools()));
-        List<EmbeddedChannel> open = Stream.generate(() -> from("10.0.0.1")).limit(4).toList();
+        List<EmbeddedChannel> open =
+                Stream.generate(() -> from("10.0.0.1")).limit(4).toList();
         assertThat(open).allMatch(connectionLimits::admitProxy);
         assertThat(connectionLimits.admitProxy(from("10.0.0.1"))).isFalse();
         InetAddress client = InetAddress.ofLiteral("192.0.2.1");
         assertThat(open).map(each -> connectionLimits.assign(each, client)).containsExactly(true, true, false, false);
 
-        assertThat(connectionLimits.assign(open.get(0), InetAddress.ofLiteral("192.0.2.2"))).isTrue();
+        assertThat(connectionLimits.assign(open.get(0), InetAddress.ofLiteral("192.0.2.2")))
+                .isTrue();
         assertThat(connectionLimits.assign(open.get(2), client)).isTrue();
         open.get(1).close();
         assertThat(connectionLimits.assign(open.get(3), client)).isTrue();

@@ -2,10 +2,10 @@ package io.althing.server.listener;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.server.proxy.TrustedProxies;
 import io.althing.platform.endpoint.BrowserRules;
 import io.althing.server.limit.ConnectionLimits;
 import io.althing.server.limit.ConnectionMemory;
+import io.althing.server.proxy.TrustedProxies;
 import io.althing.store.memory.MemoryPools;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;

@@ -69,7 +69,8 @@ class TrustedProxyTest {
         for (ProtocolFlags.Flag flag : ProtocolFlags.all()) {
             if (flag.name().contains("-listen-")) {
                 String url = flag.name().endsWith("udp") ? "udp://127.0.0.1:0" : "tcp://127.0.0.1:0";
-                flags.add("--" + flag.name() + "=" + url + (flag.name().equals("lines-listen-urls") ? ",tls://127.0.0.1:0" : ""));
+                flags.add("--" + flag.name() + "=" + url
+                        + (flag.name().equals("lines-listen-urls") ? ",tls://127.0.0.1:0" : ""));
             }
         }
         server = TlsTestServer.start(directory, "http", flags);
@@ -142,7 +143,8 @@ class TrustedProxyTest {
         for (String header = line(socket, ""); !header.isEmpty(); header = line(socket, "")) {
             length = header.matches("(?i)content-length.*") ? Integer.parseInt(header.split(" ", 2)[1]) : length;
         }
-        return status.split(" ", 3)[1] + " " + new String(socket.getInputStream().readNBytes(length), ISO_8859_1);
+        return status.split(" ", 3)[1] + " "
+                + new String(socket.getInputStream().readNBytes(length), ISO_8859_1);
     }
 
     private static String once(InetSocketAddress address, String header, String request) throws IOException {
@@ -228,7 +230,8 @@ class TrustedProxyTest {
                     assertThat(line(socket, header.substring(cut) + "WHO\n")).isEqualTo(expected);
                 }
             }
-            try (Socket socket = withTls(connect(server.protocolAddresses("lines").get(1), header))) {
+            try (Socket socket =
+                    withTls(connect(server.protocolAddresses("lines").get(1), header))) {
                 assertThat(line(socket, "WHO\n")).isEqualTo(expected);
             }
         }
@@ -267,7 +270,8 @@ class TrustedProxyTest {
         addRole(balancer(from("192.0.2.1")), "forged-call", "127.0.0.9");
         assertThat(List.of(audited("forged"), audited("forged-call"))).containsOnly("192.0.2.1");
         try (Socket socket = connect(port("lines"), from("192.0.2.1"))) {
-            assertThat(line(socket, from("127.0.0.9") + "WHO\n") + line(socket, "")).doesNotContain("127.0.0.9");
+            assertThat(line(socket, from("127.0.0.9") + "WHO\n") + line(socket, ""))
+                    .doesNotContain("127.0.0.9");
         }
         String services = request("GET /services/config", "", "X-Forwarded-Proto: https", "X-Forwarded-Prefix: /a");
         assertThat(once(port("apollo"), from("192.0.2.1"), services)).contains("\"http://127.0.0.1:1/\"");
@@ -278,7 +282,8 @@ class TrustedProxyTest {
     void theHeaderOfAnotherAddressClosesTheConnection() throws Exception {
         InetAddress stranger = InetAddress.ofLiteral("127.0.0.2");
         for (String header : List.of(from("192.0.2.1"), VERSION_2, "")) {
-            try (var socket = new Socket(port("lines").getAddress(), port("lines").getPort(), stranger, 0)) {
+            try (var socket =
+                    new Socket(port("lines").getAddress(), port("lines").getPort(), stranger, 0)) {
                 assertThat(line(socket, header + "WHO\n")).isEqualTo(header.isEmpty() ? "127.0.0.2" : "");
             }
         }
@@ -286,7 +291,8 @@ class TrustedProxyTest {
 
     @Test
     void aMalformedHeaderClosesTheConnection() throws Exception {
-        for (String header : List.of("PROXY TCP4 a b 1 2\r\n", "PROXY " + "x".repeat(200), bytes("0d0a0d0a000d0a515549540a2111ffff"))) {
+        for (String header : List.of(
+                "PROXY TCP4 a b 1 2\r\n", "PROXY " + "x".repeat(200), bytes("0d0a0d0a000d0a515549540a2111ffff"))) {
             try (Socket socket = connect(port("lines"), "")) {
                 assertThat(line(socket, header + "WHO\n")).isEmpty();
             }
@@ -296,8 +302,10 @@ class TrustedProxyTest {
     @Test
     void theMetricsPortBelievesNoProxy() throws Exception {
         InetSocketAddress metrics = server.metricsAddresses().getFirst();
-        assertThat(once(metrics, from("192.0.2.1"), request("GET /version", ""))).startsWith("400 ");
-        assertThat(once(metrics, "", request("GET /version", "", "X-Forwarded-Host: a/b"))).startsWith("200 ");
+        assertThat(once(metrics, from("192.0.2.1"), request("GET /version", "")))
+                .startsWith("400 ");
+        assertThat(once(metrics, "", request("GET /version", "", "X-Forwarded-Host: a/b")))
+                .startsWith("200 ");
     }
 
     @Test

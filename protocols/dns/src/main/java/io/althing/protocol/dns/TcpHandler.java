@@ -1,7 +1,7 @@
 package io.althing.protocol.dns;
 
-import io.althing.node.transport.NettyChannels;
 import io.althing.node.transport.Channels;
+import io.althing.node.transport.NettyChannels;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;

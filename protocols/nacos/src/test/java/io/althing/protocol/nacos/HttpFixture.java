@@ -30,7 +30,8 @@ final class HttpFixture extends SoloServer {
 
     CompletableFuture<HttpResponse<byte[]>> exchange(
             String method, String path, String type, byte[] body, String... headers) {
-        var request = HttpRequest.newBuilder(URI.create(url + (path.startsWith("//") ? path.substring(1) : "/nacos" + path)))
+        var request = HttpRequest.newBuilder(
+                        URI.create(url + (path.startsWith("//") ? path.substring(1) : "/nacos" + path)))
                 .header("Content-Type", type)
                 .method(method, HttpRequest.BodyPublishers.ofByteArray(body));
         if (headers.length > 0) {

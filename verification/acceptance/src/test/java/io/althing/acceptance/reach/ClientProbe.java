@@ -72,7 +72,8 @@ public final class ClientProbe implements AutoCloseable {
         var program = ChildProgram.smallJvm(ProbeProgram.class.getName())
                 .jvmOptions("-Xmx512m", "-Duser.home=" + folder, "--add-opens=java.base/java.lang=ALL-UNNAMED")
                 .arguments(folder.toString())
-                .arguments(way == Way.HTTP_PROXY ? parent.resolve("authority.pem").toString() : "-")
+                .arguments(
+                        way == Way.HTTP_PROXY ? parent.resolve("authority.pem").toString() : "-")
                 .arguments(entrances.stream().map(Entrance::argument).toList())
                 .withoutEnvironment(name -> name.matches("(?i)(https?|all)_proxy"))
                 .wrappedIn(wrapper)
@@ -99,7 +100,8 @@ public final class ClientProbe implements AutoCloseable {
         if (++roundsWithoutAMember == MEMBERS) {
             assertThat(clients)
                     .as("clients that fail over through %s, although the docs say that they do not", way)
-                    .noneMatch(each -> cell(each) == Cell.WORKS_WITHOUT_FAILOVER && !failedWithoutAMember.contains(each));
+                    .noneMatch(
+                            each -> cell(each) == Cell.WORKS_WITHOUT_FAILOVER && !failedWithoutAMember.contains(each));
         }
     }
 
@@ -151,7 +153,8 @@ public final class ClientProbe implements AutoCloseable {
         for (ClientKind client : clients) {
             client.program().ifPresent(ForeignPrograms::find);
             if (client.project() instanceof String project) {
-                Files.writeString(folder.resolve(project), MavenClassPath.of(project).entries());
+                Files.writeString(
+                        folder.resolve(project), MavenClassPath.of(project).entries());
                 sources.add(SOURCES.resolve(client.className() + ".java").toString());
             }
         }

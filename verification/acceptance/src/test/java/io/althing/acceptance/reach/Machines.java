@@ -59,7 +59,8 @@ final class Machines implements AutoCloseable {
     }
 
     private List<String> add(String network, String address) throws IOException {
-        Process machine = hold(Stream.concat(gateway().stream(), Stream.of("unshare", "--net")).toList());
+        Process machine = hold(
+                Stream.concat(gateway().stream(), Stream.of("unshare", "--net")).toList());
         String link = "to" + holders.size();
         configure(
                 gateway,
@@ -71,7 +72,9 @@ final class Machines implements AutoCloseable {
 
     /// Starts a process that keeps a namespace alive until this JVM ends.
     private Process hold(List<String> unshare) throws IOException {
-        Process holder = ChildProgram.of(unshare).arguments("sh", "-c", "echo ready; exec cat").startPiped();
+        Process holder = ChildProgram.of(unshare)
+                .arguments("sh", "-c", "echo ready; exec cat")
+                .startPiped();
         holders.add(holder);
         String line = holder.inputReader().readLine();
         if (!"ready".equals(line)) {

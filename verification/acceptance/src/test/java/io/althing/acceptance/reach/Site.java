@@ -45,8 +45,9 @@ final class Site implements AutoCloseable {
             awaitReady(member);
         }
         if (way == Way.DIRECT || way == Way.IPV6) {
-            List<Entrance> members =
-                    IntStream.range(0, size).mapToObj(i -> Entrance.at(address(i))).toList();
+            List<Entrance> members = IntStream.range(0, size)
+                    .mapToObj(i -> Entrance.at(address(i)))
+                    .toList();
             return ClientProbe.start(folder, way, machines.addInner(2, way == Way.IPV6), members);
         }
         if (way == Way.HTTP_PROXY) {
@@ -93,8 +94,10 @@ final class Site implements AutoCloseable {
     }
 
     private RunningProgram run(String name, ChildProgram program) throws IOException {
-        RunningProgram started =
-                program.in(folder).logTo(folder.resolve(name + ".log")).limit(START_LIMIT).start();
+        RunningProgram started = program.in(folder)
+                .logTo(folder.resolve(name + ".log"))
+                .limit(START_LIMIT)
+                .start();
         running.put(name, started);
         return started;
     }

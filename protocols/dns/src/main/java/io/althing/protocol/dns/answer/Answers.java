@@ -1,8 +1,8 @@
 package io.althing.protocol.dns.answer;
 
-import io.althing.feature.registry.state.model.TaggedAddress;
 import io.althing.feature.registry.state.model.Node;
 import io.althing.feature.registry.state.model.ServiceInstance;
+import io.althing.feature.registry.state.model.TaggedAddress;
 import io.althing.protocol.dns.answer.DnsAnswer.Entry;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -236,7 +236,8 @@ final class Answers {
         if (node == null) {
             return DnsAnswer.NO_SUCH_NAME;
         }
-        List<Entry> entries = new ArrayList<>(entries(zone.host(name, type, node.address(), node.taggedAddresses()::get)));
+        List<Entry> entries =
+                new ArrayList<>(entries(zone.host(name, type, node.address(), node.taggedAddresses()::get)));
         if (ZoneRecords.wants(type, Type.TXT)) {
             entries.addAll(entries(zone.texts(name, node)));
         }

@@ -1,6 +1,5 @@
 package io.althing.protocol.dns.answer;
 
-import java.util.function.Function;
 import io.althing.feature.registry.state.model.Health;
 import io.althing.feature.registry.state.model.Node;
 import io.althing.feature.registry.state.model.ServiceInstance;
@@ -13,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.AAAARecord;

@@ -1,12 +1,12 @@
 package io.althing.protocol.dns.answer;
 
-import io.althing.feature.registry.state.model.TaggedAddress;
 import io.althing.feature.registry.state.model.Health;
 import io.althing.feature.registry.state.model.Instance;
 import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.feature.registry.state.model.InstanceState;
 import io.althing.feature.registry.state.model.Node;
 import io.althing.feature.registry.state.model.ServiceInstance;
+import io.althing.feature.registry.state.model.TaggedAddress;
 import java.net.InetAddress;
 import java.util.Collections;
 import java.util.List;

@@ -1,8 +1,5 @@
 package io.althing.protocol.nacos.http;
 
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
-import io.netty.handler.codec.http.QueryStringDecoder;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.address.Addresses;
 import io.althing.platform.authentication.AccessTokens;
@@ -22,10 +19,13 @@ import io.althing.protocol.nacos.naming.Naming;
 import io.althing.protocol.nacos.wire.NacosError;
 import io.althing.protocol.nacos.wire.RequestTimes;
 import io.althing.store.auth.Caller;
+import io.netty.handler.codec.http.QueryStringDecoder;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// Routes and authenticates the requests of Nacos' HTTP API, which scripts and clients without gRPC
 /// use. Version 1 responds with plain texts and objects. Later versions wrap the result in a JSON
@@ -137,7 +137,8 @@ public final class HttpApi {
                 return path;
             }
             String usual = "/nacos" + path.substring(api.start());
-            if (!(router.find("GET", usual) instanceof HttpRouter.Missing<NacosRoute>(var methods) && methods.isEmpty())) {
+            if (!(router.find("GET", usual) instanceof HttpRouter.Missing<NacosRoute>(var methods)
+                    && methods.isEmpty())) {
                 return usual;
             }
         }

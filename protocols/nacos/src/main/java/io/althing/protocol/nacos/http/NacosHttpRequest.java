@@ -60,13 +60,7 @@ record NacosHttpRequest(
                     parameters.computeIfAbsent(name, _ -> new ArrayList<>()).add(text(value)));
         }
         return new NacosHttpRequest(
-                request.method().name(),
-                path,
-                parameters,
-                request.headers().copy(),
-                upload,
-                client,
-                route);
+                request.method().name(), path, parameters, request.headers().copy(), upload, client, route);
     }
 
     private static String text(byte[] value) {

@@ -1,10 +1,10 @@
 package io.althing.protocol.redis.connection;
 
-import io.althing.node.transport.NettyChannels;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.althing.feature.redis.state.command.RedisWords;
 import io.althing.feature.redis.state.reply.RedisReply;
 import io.althing.node.transport.Channels;
+import io.althing.node.transport.NettyChannels;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.ClientRoute;

@@ -1,6 +1,5 @@
 package io.althing.protocol.rocketmq.classic;
 
-import io.althing.node.transport.NettyChannels;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.messaging.service.MessagingAccess;
 import io.althing.feature.messaging.state.MessagingModule;
@@ -11,6 +10,7 @@ import io.althing.feature.messaging.state.OffsetReader;
 import io.althing.feature.messaging.state.entry.MessagingTables.QueueKey;
 import io.althing.feature.messaging.state.filter.MessageFilter;
 import io.althing.feature.messaging.state.model.GroupMember;
+import io.althing.node.transport.NettyChannels;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.read.StateAccess;

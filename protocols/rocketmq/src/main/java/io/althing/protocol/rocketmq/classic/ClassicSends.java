@@ -1,6 +1,5 @@
 package io.althing.protocol.rocketmq.classic;
 
-import io.althing.node.transport.NettyChannels;
 import io.althing.feature.messaging.service.MessagingAccess;
 import io.althing.feature.messaging.state.MessagingOperation;
 import io.althing.feature.messaging.state.MessagingOperation.Publish;
@@ -17,6 +16,7 @@ import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;
 import io.althing.node.ClockStatus;
 import io.althing.node.Member;
+import io.althing.node.transport.NettyChannels;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.error.RequestErrors;
 import io.althing.protocol.rocketmq.remoting.ClassicMessages;
@@ -134,8 +134,7 @@ final class ClassicSends {
     }
 
     private CompletableFuture<RemotingReply> sendBatch(ClassicCall call, String topic) {
-        var batch = ClassicMessages.readBatch(
-                call.request(), NettyChannels.clientAddress(call.connection().channel));
+        var batch = ClassicMessages.readBatch(call.request(), NettyChannels.clientAddress(call.connection().channel));
         if (batch.stream().anyMatch(each -> deliverAtMillis(each) != 0)) {
             throw RemotingResult.BAD_MESSAGE.because("a batch has no delayed messages: send them one by one");
         }
@@ -294,7 +293,9 @@ final class ClassicSends {
         return access.reports(
                 1,
                 "",
-                session == null ? String.valueOf(NettyChannels.clientAddress(call.connection().channel)) : session.client);
+                session == null
+                        ? String.valueOf(NettyChannels.clientAddress(call.connection().channel))
+                        : session.client);
     }
 
     private static boolean isOrderly(ClassicCall call, String group) {

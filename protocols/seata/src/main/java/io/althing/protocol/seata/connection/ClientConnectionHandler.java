@@ -1,9 +1,9 @@
 package io.althing.protocol.seata.connection;
 
-import io.althing.node.transport.NettyChannels;
 import io.althing.feature.transactions.state.model.BranchCall;
 import io.althing.node.metrics.LogThrottle;
 import io.althing.node.transport.Channels;
+import io.althing.node.transport.NettyChannels;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.ScopeHandler;

@@ -1,7 +1,7 @@
 package io.althing.protocol.zookeeper.connection;
 
-import io.althing.node.transport.NettyChannels;
 import io.althing.node.metrics.LogThrottle;
+import io.althing.node.transport.NettyChannels;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.error.RequestException;

@@ -1,10 +1,10 @@
 package io.althing.protocol.zookeeper.connection;
 
-import io.althing.node.transport.NettyChannels;
 import io.althing.feature.zookeeper.state.ZooKeeperError;
 import io.althing.node.Outcome;
 import io.althing.node.WriteSource;
 import io.althing.node.transport.Channels;
+import io.althing.node.transport.NettyChannels;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.ScopeHandler;

@@ -1,8 +1,8 @@
 package io.althing.protocol.zookeeper.connection;
 
-import io.althing.node.transport.NettyChannels;
 import io.althing.feature.zookeeper.state.ZooKeeperError;
 import io.althing.node.metrics.Histogram;
+import io.althing.node.transport.NettyChannels;
 import io.althing.protocol.zookeeper.wire.Response;
 import io.althing.store.command.Command;
 import io.netty.channel.Channel;

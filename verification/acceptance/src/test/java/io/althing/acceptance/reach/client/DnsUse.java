@@ -27,7 +27,9 @@ public final class DnsUse implements ClientUse {
         }
         var question = Record.newRecord(Name.fromString("consul."), Type.SOA, DClass.IN);
         Message response = new ExtendedResolver(servers).send(Message.newQuery(question));
-        Target.expect("NOERROR with 1 record", () -> Rcode.string(response.getRcode()) + " with "
-                + response.getSection(Section.ANSWER).size() + " record");
+        Target.expect(
+                "NOERROR with 1 record",
+                () -> Rcode.string(response.getRcode()) + " with "
+                        + response.getSection(Section.ANSWER).size() + " record");
     }
 }

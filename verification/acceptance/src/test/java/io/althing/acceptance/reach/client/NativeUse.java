@@ -20,6 +20,8 @@ public final class NativeUse implements ClientUse {
         }
         var keys = althing.kv();
         keys.put(target.name(), value).await();
-        Target.expect(value, () -> keys.get(target.name()).await().orElseThrow().value().utf8());
+        Target.expect(
+                value,
+                () -> keys.get(target.name()).await().orElseThrow().value().utf8());
     }
 }

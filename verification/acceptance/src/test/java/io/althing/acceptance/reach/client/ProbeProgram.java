@@ -98,7 +98,8 @@ public final class ProbeProgram {
         store.load(null, null);
         try (InputStream in = Files.newInputStream(authority);
                 var out = Files.newOutputStream(file)) {
-            store.setCertificateEntry("proxy", CertificateFactory.getInstance("X.509").generateCertificate(in));
+            store.setCertificateEntry(
+                    "proxy", CertificateFactory.getInstance("X.509").generateCertificate(in));
             store.store(out, new char[0]);
         }
         System.setProperty("javax.net.ssl.trustStore", file.toString());
@@ -199,7 +200,8 @@ public final class ProbeProgram {
                     return true;
                 } catch (Exception | LinkageError | AssertionError e) {
                     e.printStackTrace();
-                    failure = (e + (e.getCause() == null ? "" : ", because of " + e.getCause())).replaceAll("\\s+", " ");
+                    failure =
+                            (e + (e.getCause() == null ? "" : ", because of " + e.getCause())).replaceAll("\\s+", " ");
                     LockSupport.parkNanos(Duration.ofSeconds(2).toNanos());
                 }
             }
