@@ -24,6 +24,10 @@ record MigrationScenario(Recording log) {
     private static final Bytes TEXT = Bytes.utf8("text");
 
     void run() {
+        if (log.member.store().membership().featureLevel() >= FeatureLevel.THIRD) {
+            log.write(MigrationModule.MACHINE, new MigrationOperation.AdvanceInitialLoad("digest", 0, 2));
+            log.write(MigrationModule.MACHINE, new MigrationOperation.AdvanceInitialLoad("digest", 1, 2));
+        }
         begin("finished");
         long fence = write(new MigrationOperation.ClaimMigration("finished", "follower", true, "old:2379"))
                 .owner()

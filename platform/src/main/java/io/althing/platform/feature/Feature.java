@@ -3,6 +3,7 @@ package io.althing.platform.feature;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.controller.ControllerSpec;
 import io.althing.platform.history.ChangeSource;
+import io.althing.platform.migration.InitialDataWriter;
 import io.althing.platform.migration.MigrationTarget;
 import io.althing.platform.permission.FeatureNames;
 import io.althing.platform.search.NameSource;
@@ -76,6 +77,12 @@ public interface Feature {
 
     /// Returns the kinds of data that a live migration can copy into this feature.
     default List<MigrationTarget> migrationTargets() {
+        return List.of();
+    }
+
+    /// Returns what the load of a new cluster's initial data needs from this feature, besides
+    /// [#migrationTargets].
+    default List<InitialDataWriter> initialDataWriters() {
         return List.of();
     }
 

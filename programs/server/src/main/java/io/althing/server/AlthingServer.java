@@ -36,6 +36,7 @@ import io.althing.server.bootstrap.SiteLinks;
 import io.althing.server.config.BackupOptions;
 import io.althing.server.config.RootPassword;
 import io.althing.server.config.ServerConfig;
+import io.althing.server.initial.InitialStart;
 import io.althing.server.listener.ClientListener;
 import io.althing.server.listener.RunningProtocols;
 import io.althing.store.engine.FileErrors;
@@ -124,9 +125,21 @@ public final class AlthingServer implements AutoCloseable {
                 ForcedNewCluster.create(config);
             }
             try {
-                return serve(config, ready, ClusterBootstrap.of(config), fatalErrorHandler, change);
+                return serve(
+                        config,
+                        ready,
+                        InitialStart.prepare(config),
+                        ClusterBootstrap.of(config),
+                        fatalErrorHandler,
+                        change);
             } catch (CorruptDataException e) {
-                return serve(config, ready, AutoRepair.run(config, e), fatalErrorHandler, change);
+                return serve(
+                        config,
+                        ready,
+                        InitialStart.withoutFiles(config),
+                        AutoRepair.run(config, e),
+                        fatalErrorHandler,
+                        change);
             }
         } catch (MemberStartException | RuntimeException | Error e) {
             ready.close();
@@ -137,6 +150,7 @@ public final class AlthingServer implements AutoCloseable {
     private static AlthingServer serve(
             ServerConfig config,
             Prerequisites ready,
+            InitialStart initialStart,
             ClusterBootstrap clusterBootstrap,
             FatalErrorHandler fatalErrorHandler,
             UnaryOperator<Environment> change)
@@ -144,6 +158,7 @@ public final class AlthingServer implements AutoCloseable {
         MemberOptions options = clusterBootstrap.options(config);
         PluginSchemas schemas =
                 PluginSchemas.check(Features.stateMachines(), options.storage().directory());
+        initialStart.record(clusterBootstrap.bootstrapInfo().isInitialMember());
         MemberRuntime runtime = MemberRuntime.start(config, options, fatalErrorHandler, change);
         Deque<Runnable> undo = new ArrayDeque<>(List.of(runtime::abandon));
         try {
@@ -171,6 +186,7 @@ public final class AlthingServer implements AutoCloseable {
                 AuthenticationStart.begin(
                         member, protocols.context(), runtime.environment().background(), password);
             }
+            initialStart.begin(member, protocols.context().clientGate(), runtime.environment());
             MemberVolumes volumes = runtime.volumes();
             ClientListener clients = ClientListener.open(
                     config, ready.tls(), member, runtime.network(), runtime::certificates, protocols, volumes);

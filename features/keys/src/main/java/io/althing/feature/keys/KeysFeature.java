@@ -3,6 +3,7 @@ package io.althing.feature.keys;
 import io.althing.api.v1.KeyTransactionsGrpc;
 import io.althing.api.v1.ShardsGrpc;
 import io.althing.feature.keys.service.UnaryMethods;
+import io.althing.feature.keys.service.migration.InitialLoadProgress;
 import io.althing.feature.keys.service.migration.MigrationsService;
 import io.althing.feature.keys.service.nativeapi.MemberReplica;
 import io.althing.feature.keys.state.KeysModule;
@@ -15,6 +16,7 @@ import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.migration.ClientKeysTarget;
+import io.althing.platform.migration.InitialDataWriter;
 import io.althing.platform.migration.MigrationTarget;
 import io.althing.platform.permission.FeatureNames;
 import io.althing.platform.settings.ProtocolSettings;
@@ -38,6 +40,11 @@ public final class KeysFeature implements Feature {
     @Override
     public List<StateMachineModule> stateMachines() {
         return List.of(KeysModule.MACHINE, MigrationModule.MACHINE);
+    }
+
+    @Override
+    public List<InitialDataWriter> initialDataWriters() {
+        return List.of(new InitialLoadProgress());
     }
 
     @Override

@@ -21,6 +21,7 @@ import io.althing.platform.controller.EarliestTimer;
 import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.metrics.PrometheusText;
+import io.althing.platform.migration.InitialDataWriter;
 import io.althing.platform.permission.FeatureNames;
 import io.althing.platform.search.NameSource;
 import io.althing.platform.settings.ProtocolSetting;
@@ -63,6 +64,11 @@ public final class MessagingFeature implements Feature {
     @Override
     public List<StateMachineModule> stateMachines() {
         return List.of(MessagingModule.MACHINE);
+    }
+
+    @Override
+    public List<InitialDataWriter> initialDataWriters() {
+        return List.of(new InitialTopics());
     }
 
     @Override

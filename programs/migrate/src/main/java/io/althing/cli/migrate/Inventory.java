@@ -1,11 +1,13 @@
 package io.althing.cli.migrate;
 
 import io.althing.cli.migrate.engine.Part;
+import io.althing.cli.terminal.EscapedText;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /// The result of reading a source system: the parts to copy, and notes about the data that will not
 /// be copied.
@@ -16,7 +18,13 @@ public final class Inventory {
     ///
     /// @param examples the names of the first few items; empty for a general note, which has no
     ///     count
-    record Omission(String kind, String advice, long count, List<String> examples) {}
+    record Omission(String kind, String advice, long count, List<String> examples) {
+        String text() {
+            String names = examples.stream().map(EscapedText::cell).collect(Collectors.joining(", "));
+            String more = count > examples.size() ? ", ..." : "";
+            return kind + (count == 0 ? "" : " (" + count + ": " + names + more + ")") + ": " + advice;
+        }
+    }
 
     private final List<Part<?>> parts = new ArrayList<>();
     private final Map<String, Omission> omissions = new LinkedHashMap<>();
@@ -57,6 +65,11 @@ public final class Inventory {
     /// Returns the number of items that were recorded with [#omit].
     public long leftOut() {
         return leftOut;
+    }
+
+    /// Returns one line for each kind of data that is not copied.
+    public List<String> notes() {
+        return omissions.values().stream().map(Omission::text).toList();
     }
 
     List<Part<?>> parts() {

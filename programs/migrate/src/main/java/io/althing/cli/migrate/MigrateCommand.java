@@ -7,7 +7,6 @@ import io.althing.cli.command.CommandFailure;
 import io.althing.cli.migrate.engine.Part;
 import io.althing.cli.migrate.engine.Part.Match;
 import io.althing.cli.migrate.engine.Pass;
-import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
 import io.althing.cli.terminal.ProgressLine;
 import io.althing.cli.terminal.ReplacedFiles;
@@ -303,11 +302,8 @@ public abstract class MigrateCommand extends ClusterCommand {
     }
 
     private void print(Inventory.Omission omission) {
-        String names = omission.examples().stream().map(EscapedText::cell).collect(Collectors.joining(", "));
-        String more = omission.count() > omission.examples().size() ? ", ..." : "";
-        String counted = omission.count() == 0 ? "" : " (" + omission.count() + ": " + names + more + ")";
         commonOptions.print(
-                "does not carry over: " + omission.kind() + counted + ": " + omission.advice(),
+                "does not carry over: " + omission.text(),
                 Json.of("omitted", omission.kind())
                         .with("count", omission.count())
                         .with("examples", omission.examples())

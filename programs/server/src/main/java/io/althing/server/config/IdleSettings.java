@@ -3,6 +3,7 @@ package io.althing.server.config;
 import io.althing.node.maintenance.CompactionPolicy;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.server.tls.TlsOptions;
+import io.althing.store.cluster.FeatureLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -82,6 +83,11 @@ public final class IdleSettings {
             add("with --auth-token jwt, which has its own ttl", Setting.AUTH_TOKEN_TTL);
         } else if (settings.value(Setting.AUTH_TOKEN).contains(",")) {
             add("with options after simple", Setting.AUTH_TOKEN);
+        }
+        if (config.standby() != null) {
+            add("with --standby-of, because a standby gets the data of its primary", Setting.INIT);
+        } else if (config.featureLevelMax() < FeatureLevel.THIRD) {
+            add("with a --feature-level-max below " + FeatureLevel.THIRD, Setting.INIT);
         }
         if (config.recovery().acceptsDataLoss()) {
             add("with --accept-data-loss", Setting.CREATE_CLUSTER);

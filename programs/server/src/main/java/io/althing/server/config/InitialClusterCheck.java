@@ -1,8 +1,11 @@
 package io.althing.server.config;
 
+import io.althing.cli.migrate.load.InitialPath;
 import io.althing.node.environment.Peer;
 import io.althing.node.transport.NettyChannels;
 import java.net.UnknownHostException;
+import java.nio.file.InvalidPathException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -47,5 +50,18 @@ final class InitialClusterCheck {
             }
         }
         return addresses;
+    }
+
+    /// Returns the values of `--init`, and records an error for each invalid path.
+    static List<InitialPath> initialData(Settings settings, ConfigErrors configErrors) {
+        List<InitialPath> paths = new ArrayList<>();
+        for (String value : settings.list(Setting.INIT)) {
+            try {
+                paths.add(InitialPath.parse(value));
+            } catch (InvalidPathException e) {
+                configErrors.add(Settings.invalidPath(Setting.INIT, e));
+            }
+        }
+        return List.copyOf(paths);
     }
 }

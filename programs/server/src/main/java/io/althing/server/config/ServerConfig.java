@@ -1,5 +1,6 @@
 package io.althing.server.config;
 
+import io.althing.cli.migrate.load.InitialPath;
 import io.althing.node.ApplyStep;
 import io.althing.node.MemberOptions;
 import io.althing.node.StorageQuota;
@@ -71,6 +72,7 @@ public record ServerConfig(
     ///     none
     /// @param requestsCreation whether the program asks those members to create a cluster instead
     ///     of serving
+    /// @param initialData the files that a new cluster loads
     public record InitialCluster(
             Map<String, List<String>> members,
             boolean isNamed,
@@ -78,7 +80,8 @@ public record ServerConfig(
             String token,
             boolean isJoining,
             @Nullable Path membersFile,
-            boolean requestsCreation) {}
+            boolean requestsCreation,
+            List<InitialPath> initialData) {}
 
     /// What the member may do after damage or the loss of the majority.
     ///

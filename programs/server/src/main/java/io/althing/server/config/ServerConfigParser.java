@@ -192,7 +192,8 @@ public final class ServerConfigParser {
                 discovery == null ? settings.value(Setting.INITIAL_CLUSTER_TOKEN) : discovery.token(),
                 choice(Setting.INITIAL_CLUSTER_STATE, "new", "existing").equals("existing") || !file.isEmpty(),
                 file.isEmpty() ? null : path(Setting.MEMBERS_FILE, file),
-                requestsCreation);
+                requestsCreation,
+                InitialClusterCheck.initialData(settings, configErrors));
     }
 
     /// Returns the value of a setting, and records an error unless it is one of the two allowed

@@ -27,6 +27,7 @@ public enum Setting {
             "",
             "the peer URLs of all members, one on each line; members then join, leave and are replaced by themselves"),
     CREATE_CLUSTER("false", "let the members of --members-file create a cluster unless one has data, and exit"),
+    INIT("", "dumps, exports or folders that a new cluster loads once, each as [NAMESPACE[/GROUP]=]PATH; repeatable"),
     FORCE_NEW_CLUSTER("false", "continue alone with the data on this disk; all other members are lost"),
     ACCEPT_DATA_LOSS("false", "rebuild a damaged data directory from its intact parts, alone, and exit"),
     SKIP_COMMAND("", "commands in the log that --force-new-cluster skips, as the log names them"),
@@ -165,7 +166,7 @@ public enum Setting {
 
     /// Returns whether the flag may be repeated. Its values then form one list.
     public boolean isRepeatable() {
-        return List.of(LISTEN, ADVERTISE, PUBLISHED_AT, TRUSTED_PROXY).contains(this);
+        return List.of(LISTEN, ADVERTISE, INIT, PUBLISHED_AT, TRUSTED_PROXY).contains(this);
     }
 
     static @Nullable Setting of(String flag) {

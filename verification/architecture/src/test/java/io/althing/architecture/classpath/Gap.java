@@ -40,7 +40,12 @@ record Gap(String from, List<String> to, String reason) {
                     "migrate.zookeeper.Ensemble migrate.zookeeper.TreeFeed migrate.zookeeper.TreeWrites"
                             + " migrate.zookeeper.ZooKeeperSource migrate.zookeeper.ZooKeeperDataDirectory",
                     "org.apache.zookeeper. org.apache.jute.",
-                    "the launcher runs `migrate`, `zk import` and `zk verify` with althing.jar"));
+                    "the launcher runs `migrate`, `zk import` and `zk verify` with althing.jar"),
+            of(
+                    "cli.migrate.sql.",
+                    "Assignments Evaluator ParsedStatement RowChanges SqlServer TableDefinitions",
+                    "com.alibaba.druid.",
+                    "the launcher runs `migrate` with althing.jar"));
 
     static final List<Gap> FOREIGN_CLIENTS = of(
             "example.demo.client.",

@@ -7,6 +7,7 @@ import static io.althing.feature.consul.state.ConsulTables.SESSIONS;
 import io.althing.feature.consul.state.ConsulTables.Change;
 import io.althing.feature.consul.state.ConsulTables.Content;
 import io.althing.platform.state.StandInLeases;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.module.Workspace;
 import java.time.Duration;
 import java.util.List;
@@ -21,7 +22,13 @@ final class KeyCopy {
     private KeyCopy() {}
 
     static void execute(ConsulRequest.CopyKeys request, Workspace keys) {
-        requireLease(request.lease(), keys);
+        // The initial data of a cluster has no locks, and so needs no lease.
+        boolean isInitial = keys.featureLevel() >= FeatureLevel.THIRD
+                && request.lease() == 0
+                && request.keys().stream().allMatch(key -> key.copy() == ConsulRequest.Copy.FREE);
+        if (!isInitial) {
+            requireLease(request.lease(), keys);
+        }
         request.keys().forEach(key -> copy(key, request.lease(), keys));
     }
 

@@ -16,6 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
@@ -28,6 +29,7 @@ final class ApolloData {
 
     private final String organisation;
     private final Map<ConfigName, ConfigFile> files = new LinkedHashMap<>();
+    private final Map<ConfigName, Map<String, String>> released = new LinkedHashMap<>();
     private final Set<ConfigName> publicNames = new LinkedHashSet<>();
     private final Map<String, String> accessKeys = new TreeMap<>();
 
@@ -35,7 +37,8 @@ final class ApolloData {
         this.organisation = organisation;
     }
 
-    private ConfigName name(String environment, String app, String cluster, String namespace) throws IOException {
+    static ConfigName name(String organisation, String environment, String app, String cluster, String namespace)
+            throws IOException {
         var names = List.of(organisation, app, environment, cluster, namespace);
         if (!names.stream().allMatch(each -> each.matches("[^/\\p{Cntrl}]{1,256}"))) {
             throw new IOException(
@@ -53,13 +56,14 @@ final class ApolloData {
             throws IOException {
         ConfigFile.Format format = format(namespace);
         String text = format == ConfigFile.Format.PROPERTIES ? properties(items) : items.getOrDefault("content", "");
-        ConfigName name = name(environment, app, cluster, namespace);
+        ConfigName name = name(organisation, environment, app, cluster, namespace);
         if (text.length() > TEXT_LENGTH_MAX) {
             throw new IOException(name + " has more than " + TEXT_LENGTH_MAX + " characters: divide it");
         }
         if (files.put(name, new ConfigFile(format, text)) != null) {
             throw new IOException("the source has " + name + " twice");
         }
+        released.put(name, items);
     }
 
     static ConfigFile.Format format(String namespace) {
@@ -82,11 +86,51 @@ final class ApolloData {
     }
 
     void addPublic(String environment, String app, String namespace) throws IOException {
-        publicNames.add(name(environment, app, "default", namespace));
+        publicNames.add(name(organisation, environment, app, "default", namespace));
     }
 
     void addAccessKey(String environment, String app, String id, String secret) {
-        accessKeys.put(("apollo-access-key/" + environment + "/" + app + "/").toLowerCase(Locale.ROOT) + id, secret);
+        accessKeys.put(accessKeyName(environment, app, id), secret);
+    }
+
+    /// Returns the key under which the cluster stores an access key.
+    static String accessKeyName(String environment, String app, String id) {
+        return ("apollo-access-key/" + environment + "/" + app + "/").toLowerCase(Locale.ROOT) + id;
+    }
+
+    /// Adds the releases and the access keys of dumps, and reports what else they have.
+    void addAll(ApolloFiles dumps, Inventory inventory) throws IOException {
+        for (var each : dumps.namespaces.entrySet()) {
+            ConfigName name = each.getKey();
+            ApolloNamespace namespace = each.getValue().namespace();
+            if (!namespace.obstacle().isEmpty()) {
+                throw new IOException(
+                        each.getValue().place() + ": " + name.path() + " " + namespace.obstacle() + ": change it");
+            }
+            if (namespace.isPublic()) {
+                publicNames.add(name);
+            }
+            if (namespace.release() instanceof Map<String, String> items) {
+                addNamespace(name.environment(), name.application(), name.cluster(), name.name(), items);
+            }
+            if (namespace.branch() != null) {
+                inventory.omit("gray releases", name.path(), "start them again, or use `serve --init`");
+            }
+            if (!namespace.items().equals(Objects.requireNonNullElse(namespace.release(), Map.of()))) {
+                inventory.omit("items that are not released", name.path(), "edit them again, or use `serve --init`");
+            }
+        }
+        dumps.accessKeys.forEach(key -> accessKeys.put(
+                key.item().getName().toStringUtf8(), key.item().getValue().toStringUtf8()));
+    }
+
+    /// Returns the namespaces that have a release or are public.
+    Map<ConfigName, ApolloNamespace> namespaces() {
+        Map<ConfigName, ApolloNamespace> all = new LinkedHashMap<>();
+        publicNames.forEach(name -> all.put(name, new ApolloNamespace(null, Map.of(), true, null, "")));
+        released.forEach((name, items) ->
+                all.put(name, new ApolloNamespace(items, items, publicNames.contains(name), null, "")));
+        return all;
     }
 
     /// Returns the environments that have a namespace.

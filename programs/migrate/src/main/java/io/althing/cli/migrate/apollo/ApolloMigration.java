@@ -12,10 +12,14 @@ import io.althing.cli.migrate.Inventory;
 import io.althing.cli.migrate.JsonServer;
 import io.althing.cli.migrate.MigrateCommand;
 import io.althing.cli.migrate.TargetPort;
+import io.althing.cli.migrate.initial.DumpTables;
+import io.althing.cli.migrate.initial.InitialFile;
+import io.althing.cli.migrate.sql.SqlDatabase;
 import io.althing.client.Althing;
 import io.althing.format.json.InvalidJsonException;
 import io.althing.format.json.JsonDialect;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -27,11 +31,12 @@ import java.util.TreeSet;
 /// public namespace.
 public final class ApolloMigration extends MigrateCommand {
     private static final int PAGE_SIZE = 100;
+    private static final int DUMP_BYTES_MAX = 256 << 20;
 
     private final Argument<String> environment = option(
             "--environment",
             "NAME",
-            "with --from: the environment of the cluster that gets the data; by default `default`");
+            "with --from or a dump: the environment of the cluster that gets the data; by default `default`");
     private final Argument<String> organisation = option(
             "--organisation", "NAME", "the one of the members' --apollo-organisation; by default `default`", "default");
     private final Argument<Boolean> isOnlyKeys =
@@ -41,13 +46,17 @@ public final class ApolloMigration extends MigrateCommand {
         super(
                 "apollo",
                 "URL",
-                "a ZIP file that Apollo's portal has exported",
+                "an SQL dump of ApolloConfigDB, or a ZIP file that Apollo's portal has exported",
                 "Copy the namespaces and access keys of Apollo. --from is an admin service, usually at port 8090;"
                         + " its token is read from $ALTHING_FROM_PASSWORD.");
     }
 
     @Override
     protected void readFile(Path file, Althing althing, Inventory inventory) throws IOException {
+        if (Files.isDirectory(file) || InitialFile.formatOf(file) == InitialFile.Format.SQL) {
+            readDumps(file, althing, inventory);
+            return;
+        }
         if (!environment.get().isEmpty()) {
             throw CommandFailure.misused("an export names its environments: omit --environment");
         }
@@ -61,6 +70,28 @@ public final class ApolloMigration extends MigrateCommand {
         inventory.mention(
                 "the difference of edited and released items",
                 "an export has the edited ones, and all of them are released here: use --from for the releases");
+    }
+
+    private void readDumps(Path path, Althing althing, Inventory inventory) throws IOException {
+        if (isOnlyKeys.get()) {
+            throw CommandFailure.misused("--only-access-keys is for a running Apollo: give --from");
+        }
+        List<InitialFile> files = InitialFile.list(path);
+        List<Path> scripts = DumpTables.scripts(files);
+        List<SqlDatabase> databases = DumpTables.read(scripts, DUMP_BYTES_MAX).stream()
+                .filter(DumpTables::isOfApollo)
+                .toList();
+        if (databases.isEmpty() || scripts.size() < files.size()) {
+            throw new IOException(path + " lacks the tables Namespace and Release, or has files other than SQL"
+                    + " scripts: give the dump of ApolloConfigDB");
+        }
+        var dumps = new ApolloFiles(organisation.get(), inventory);
+        for (SqlDatabase database : databases) {
+            dumps.addDump(database, environment.get().isEmpty() ? "default" : environment.get());
+        }
+        var data = new ApolloData(organisation.get());
+        data.addAll(dumps, inventory);
+        data.addTo(inventory, althing);
     }
 
     @Override

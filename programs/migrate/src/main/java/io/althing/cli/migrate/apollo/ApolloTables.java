@@ -70,23 +70,15 @@ record ApolloTables(SourceDatabase database) {
     }
 
     List<Found> read(List<Name> names) throws IOException {
-        Map<String, List<Row>> namespaces = database
-                .anyOf(
+        List<List<Row>> rows = rowsOf(
+                names,
+                database.anyOf(
                         NAMESPACES,
                         names.stream()
                                 .map(each -> condition(each.application(), each.namespace()))
                                 .toList(),
-                        "")
-                .stream()
-                .distinct()
-                .collect(Collectors.groupingBy(row -> folded(row.text(1), row.text(2))));
+                        ""));
         Map<String, List<Row>> declarations = declarations(names);
-        List<List<Row>> rows = names.stream()
-                .map(name -> namespaces.getOrDefault(folded(name.application(), name.namespace()), List.of()).stream()
-                        .filter(row -> name.cluster()
-                                .equalsIgnoreCase(row.text(row.text(4).isEmpty() ? 3 : 4)))
-                        .toList())
-                .toList();
         var contents = new Contents(
                 byId("SELECT Id, Configurations FROM `Release` WHERE Id", rows, 5, ""),
                 byId(
@@ -96,14 +88,23 @@ record ApolloTables(SourceDatabase database) {
                         " ORDER BY NamespaceId, Id"));
         List<Found> found = new ArrayList<>();
         for (int i = 0; i < names.size(); i++) {
-            Name name = names.get(i);
-            found.add(contents.found(
-                    name,
-                    rows.get(i),
-                    declarations.containsKey(folded(name.application(), name.namespace())),
-                    declarations.getOrDefault(folded("", name.namespace()), List.of())));
+            found.add(contents.found(names.get(i), rows.get(i), declarations));
         }
         return found;
+    }
+
+    /// Returns for each name the rows of its namespace and of its branch.
+    ///
+    /// @param all rows with the columns of the query for namespaces
+    static List<List<Row>> rowsOf(List<Name> names, List<Row> all) {
+        Map<String, List<Row>> namespaces =
+                all.stream().distinct().collect(Collectors.groupingBy(row -> folded(row.text(1), row.text(2))));
+        return names.stream()
+                .map(name -> namespaces.getOrDefault(folded(name.application(), name.namespace()), List.of()).stream()
+                        .filter(row -> name.cluster()
+                                .equalsIgnoreCase(row.text(row.text(4).isEmpty() ? 3 : 4)))
+                        .toList())
+                .toList();
     }
 
     /// Returns the rows of `AppNamespace` for some names. Those of public namespaces are listed
@@ -127,6 +128,11 @@ record ApolloTables(SourceDatabase database) {
         if (!shared.isEmpty()) {
             rows.addAll(database.run(select + " IsPublic = 1 AND Name IN (" + shared + ")"));
         }
+        return byName(rows);
+    }
+
+    /// Groups rows of `AppNamespace`, which have the application, the name and whether it is public.
+    static Map<String, List<Row>> byName(List<Row> rows) {
         return rows.stream()
                 .collect(Collectors.groupingBy(row -> folded(row.number(2) == 0 ? row.text(0) : "", row.text(1))));
     }
@@ -145,8 +151,10 @@ record ApolloTables(SourceDatabase database) {
     }
 
     /// The rows of releases and of items, by the ids of the releases and of the namespaces.
-    private record Contents(Map<Long, List<Row>> releases, Map<Long, List<Row>> lines) {
-        Found found(Name name, List<Row> rows, boolean isPrivate, List<Row> publics) throws IOException {
+    record Contents(Map<Long, List<Row>> releases, Map<Long, List<Row>> lines) {
+        Found found(Name name, List<Row> rows, Map<String, List<Row>> declarations) throws IOException {
+            boolean isPrivate = declarations.containsKey(folded(name.application(), name.namespace()));
+            List<Row> publics = declarations.getOrDefault(folded("", name.namespace()), List.of());
             Row main = rows.stream()
                     .filter(row -> row.text(4).isEmpty())
                     .findFirst()

@@ -1,9 +1,15 @@
 package io.althing.cli.migrate.consul;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.ByteString;
+import io.althing.api.v1.MigrationItem;
 import io.althing.cli.migrate.Inventory;
 import io.althing.cli.migrate.JsonServer;
+import io.althing.cli.migrate.initial.InitialItem;
 import io.althing.format.json.JsonDialect;
 import io.althing.format.json.JsonTrees;
 import java.io.BufferedInputStream;
@@ -11,6 +17,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
+import java.math.BigInteger;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -19,15 +26,17 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.DateTimeException;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.zip.GZIPInputStream;
 
 /// Reads the files of `consul snapshot save` and of `consul kv export`.
-final class ConsulFiles {
+public final class ConsulFiles {
     private static final int GZIP_FIRST_BYTE = 0x1F;
     private static final int BLOCK_BYTES = 512;
     private static final int SIZE_AT = 124;
@@ -48,7 +57,7 @@ final class ConsulFiles {
             if (isSnapshot) {
                 return snapshot(archive(new GZIPInputStream(in)), inventory);
             }
-            ConsulData data = export(in, inventory);
+            ConsulData data = export(file, in, inventory);
             ifExport.run();
             return data;
         } catch (IOException
@@ -65,29 +74,76 @@ final class ConsulFiles {
         }
     }
 
-    private static ConsulData export(InputStream in, Inventory inventory) throws IOException {
+    /// Returns the keys of a file of `consul kv export`.
+    ///
+    /// @throws IOException if the file is damaged, or has a key that the cluster cannot hold
+    public static List<InitialItem> exportedKeys(Path file) throws IOException {
+        List<ObjectNode> keys = read(file, new Inventory(), () -> {}).keys();
+        List<Integer> lines = linesOfEntries(file);
+        List<InitialItem> items = new ArrayList<>();
+        for (ObjectNode key : keys) {
+            String place = file + ":" + lines.get(items.size());
+            if (JsonServer.text(key, "Key").startsWith("/")) {
+                throw new IOException(place + ": the key begins with a slash, so no client can read it: rename it");
+            }
+            var item = MigrationItem.newBuilder()
+                    .setName(ByteString.copyFromUtf8(JsonServer.text(key, "Key")))
+                    .setFlags(Long.parseUnsignedLong(JsonServer.text(key, "Flags")))
+                    .setValue(ByteString.copyFrom(Base64.getDecoder().decode(JsonServer.text(key, "Value"))));
+            items.add(new InitialItem("consul", place, item.build()));
+        }
+        return items;
+    }
+
+    /// Returns the line on which each element of a list in JSON begins.
+    private static List<Integer> linesOfEntries(Path file) throws IOException {
+        List<Integer> lines = new ArrayList<>();
+        try (JsonParser parser = new JsonFactory().createParser(file.toFile())) {
+            parser.nextToken();
+            while (parser.nextToken() == JsonToken.START_OBJECT) {
+                lines.add(parser.currentTokenLocation().getLineNr());
+                parser.skipChildren();
+            }
+        }
+        return lines;
+    }
+
+    private static ConsulData export(Path file, InputStream in, Inventory inventory) throws IOException {
         var data = new ConsulData();
         var reader = new InputStreamReader(in, StandardCharsets.UTF_8.newDecoder());
         if (!(JsonDialect.STRICT.parse(reader) instanceof ArrayNode all)) {
             throw new IOException("it is not one list");
         }
         for (ObjectNode entry : ConsulData.objects(all)) {
-            if (JsonServer.text(entry, "key").isEmpty()
-                    || !entry.has("value")
-                    || !JsonServer.text(entry, "flags").matches("\\d{1,20}")) {
-                throw new IOException("an entry lacks key, flags or value");
+            try {
+                data.keys().add(exportedKey(entry));
+            } catch (IllegalArgumentException e) {
+                throw new IOException(
+                        e.getMessage() + " at line "
+                                + linesOfEntries(file).get(data.keys().size()),
+                        e);
             }
-            var key = JsonTrees.object();
-            key.set("Key", entry.get("key"));
-            key.set("Flags", entry.get("flags"));
-            key.put(
-                    "Value",
-                    Base64.getEncoder().encodeToString(Base64.getDecoder().decode(JsonServer.text(entry, "value"))));
-            data.keys().add(key);
         }
         inventory.mention(
                 "tokens, policies, queries and the catalog", "an export has only keys: use a snapshot or --from");
         return data;
+    }
+
+    private static ObjectNode exportedKey(ObjectNode entry) {
+        String flags = JsonServer.text(entry, "flags");
+        if (JsonServer.text(entry, "key").isEmpty()
+                || !entry.has("value")
+                || !flags.matches("\\d{1,20}")
+                || new BigInteger(flags).bitLength() > Long.SIZE) {
+            throw new IllegalArgumentException("an entry lacks key, flags or value");
+        }
+        var key = JsonTrees.object();
+        key.set("Key", entry.get("key"));
+        key.set("Flags", entry.get("flags"));
+        key.put(
+                "Value",
+                Base64.getEncoder().encodeToString(Base64.getDecoder().decode(JsonServer.text(entry, "value"))));
+        return key;
     }
 
     /// Returns the files of a tar archive by name.

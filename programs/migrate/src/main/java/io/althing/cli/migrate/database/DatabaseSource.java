@@ -57,7 +57,7 @@ public abstract class DatabaseSource implements MigrationSource {
 
     /// Returns the item for a namespace of the source. If the cluster cannot hold the namespace,
     /// the item has only the obstacle.
-    protected static MigrationItem item(ByteString name, MigratedConfig.Builder config) {
+    public static MigrationItem item(ByteString name, MigratedConfig.Builder config) {
         List<String> texts = Stream.concat(
                         Stream.of(config.getRelease(), config.getDraft(), config.getBranch()),
                         config.getCanariesList().stream().map(MigratedCanary::getFile))

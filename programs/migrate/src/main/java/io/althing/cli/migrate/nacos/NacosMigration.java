@@ -4,6 +4,7 @@ import static io.althing.cli.migrate.JsonServer.field;
 import static io.althing.cli.migrate.JsonServer.text;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.althing.cli.command.Argument;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.migrate.Inventory;
@@ -12,12 +13,14 @@ import io.althing.cli.migrate.MigrateCommand;
 import io.althing.cli.migrate.TargetPort;
 import io.althing.cli.migrate.engine.Part;
 import io.althing.cli.migrate.engine.Part.Match;
+import io.althing.cli.migrate.initial.DumpTables;
+import io.althing.cli.migrate.initial.InitialFile;
+import io.althing.cli.migrate.sql.SqlDatabase;
 import io.althing.client.Althing;
 import io.althing.client.nacos.NacosArchive;
 import io.althing.format.json.JsonTrees;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,6 +39,8 @@ public final class NacosMigration extends MigrateCommand {
     private final TargetPort targetPort = new TargetPort(commonOptions, "nacos", "http", 8848);
 
     private final NacosLogin login = new NacosLogin();
+    private final Argument<String> group =
+            option("--group", "NAME", "the group for plain files; by default DEFAULT_GROUP", NacosFiles.DEFAULT_GROUP);
     private @Nullable String namespace;
     private @Nullable NacosApi target;
 
@@ -60,7 +65,7 @@ public final class NacosMigration extends MigrateCommand {
         super(
                 "nacos",
                 "URL",
-                "a ZIP file that Nacos has exported",
+                "an SQL dump of Nacos' database, a ZIP file that Nacos has exported, or a flat folder of files",
                 "Copy the namespaces, the configuration and the persistent instances of Nacos.");
     }
 
@@ -71,28 +76,72 @@ public final class NacosMigration extends MigrateCommand {
         arguments.option(
                 "--namespace",
                 "ID",
-                "only this namespace. Needed for FILE, which does not name its own; `public` for the public one",
+                "only this namespace. Needed for an export or a plain file; `public` for the public one",
                 value -> namespace = NacosApi.id(value));
         login.declare(arguments);
     }
 
     @Override
     protected void readFile(Path file, Althing althing, Inventory inventory) throws IOException {
-        String id = namespace;
-        if (id == null) {
-            throw CommandFailure.misused("an export does not name its namespace: give --namespace ID, or public");
+        var found = new NacosFiles(inventory);
+        List<InitialFile> all = InitialFile.list(file);
+        readDumps(all, found);
+        for (InitialFile each : all) {
+            switch (each.format()) {
+                case SQL -> {}
+                case NACOS_EXPORT -> {
+                    found.addExport(each.path(), requiredNamespace("an export"), ARCHIVE_BYTES_MAX);
+                    inventory.mention("instances and the name of the namespace", "an export has none: use --from");
+                    inventory.mention("history, beta releases, users and roles", "an export has none");
+                }
+                case CONFIGURATION -> found.addFile(each.path(), requiredNamespace("a plain file"), group.get());
+                case APOLLO_EXPORT, CONSUL_EXPORT, TOPICS ->
+                    throw new IOException(each.path() + " is no dump, export or configuration file of Nacos: give it"
+                            + " to the command of its own system");
+            }
         }
-        if (!Files.isRegularFile(file) || Files.size(file) > ARCHIVE_BYTES_MAX) {
-            throw new IOException(file + " is no ZIP file of at most " + ARCHIVE_BYTES_MAX + " bytes");
+        List<NacosApi.Namespace> namespaces = found.tenants.values().stream()
+                .map(NacosFiles.Tenant::namespace)
+                .filter(each -> isSelected(each.id()))
+                .toList();
+        if (!namespaces.isEmpty()) {
+            addNamespaces(namespaces, inventory);
         }
-        List<NacosArchive.Entry> entries;
-        try {
-            entries = NacosArchive.unpack(Files.readAllBytes(file), ARCHIVE_BYTES_MAX);
-        } catch (IllegalArgumentException e) {
-            throw new IOException(e.getMessage(), e);
+        addFiles(
+                found.files.entrySet().stream()
+                        .filter(each -> isSelected(each.getKey().tenant()))
+                        .map(each ->
+                                new File(each.getKey().tenant(), each.getValue().entry()))
+                        .toList(),
+                inventory);
+        found.grays.keySet().stream()
+                .filter(key -> isSelected(key.tenant()))
+                .forEach(key ->
+                        inventory.omit("gray releases", key.dataId(), "start them again, or use `serve --init`"));
+    }
+
+    private static void readDumps(List<InitialFile> all, NacosFiles found) throws IOException {
+        List<Path> scripts = DumpTables.scripts(all);
+        List<SqlDatabase> databases = DumpTables.read(scripts, ARCHIVE_BYTES_MAX).stream()
+                .filter(DumpTables::isOfNacos)
+                .toList();
+        if (!scripts.isEmpty() && databases.isEmpty()) {
+            throw new IOException(scripts.getFirst() + " has no table config_info: give a dump of Nacos' database");
         }
-        addFiles(entries.stream().map(each -> new File(id, each)).toList(), inventory);
-        inventory.mention("instances and the name of the namespace", "an export has none: use --from");
+        for (SqlDatabase database : databases) {
+            found.addDump(database);
+        }
+    }
+
+    private boolean isSelected(String id) {
+        return namespace == null || namespace.equals(id);
+    }
+
+    private String requiredNamespace(String kindOfFile) {
+        if (namespace == null) {
+            throw CommandFailure.misused(kindOfFile + " does not name its namespace: give --namespace ID, or public");
+        }
+        return namespace;
     }
 
     @Override
@@ -116,6 +165,8 @@ public final class NacosMigration extends MigrateCommand {
             addNamespaces(namespaces, inventory);
         }
         addFiles(files, inventory);
+        inventory.mention("history, beta releases and tags", "end beta releases before the move");
+        inventory.mention("users and roles", "create them with `ctl user` and `ctl role`");
         addInstances(instances, inventory);
     }
 
@@ -207,8 +258,6 @@ public final class NacosMigration extends MigrateCommand {
             }
         }
         inventory.add(Part.single("files", moved, NacosMigration::name, this::compare, this::write));
-        inventory.mention("history, beta releases and tags", "end beta releases before the move");
-        inventory.mention("users and roles", "create them with `ctl user` and `ctl role`");
     }
 
     private static String name(File file) {

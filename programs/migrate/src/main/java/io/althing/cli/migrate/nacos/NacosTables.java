@@ -76,15 +76,31 @@ record NacosTables(SourceDatabase database, String publicTenant, boolean hasGray
         };
     }
 
+    /// Returns the environment of the cluster that holds the files of a tenant.
+    static String environment(String tenant, String publicTenant) {
+        return tenant.equals(publicTenant) ? DEFAULT : tenant.equals(DEFAULT) ? "@" + DEFAULT : tenant;
+    }
+
+    /// Returns the names of the file in which the cluster stores the name of a tenant.
+    static FileKey keyOfTenant(String tenant) {
+        return new FileKey(tenant, TENANT_GROUP, TENANT_FILE);
+    }
+
+    static MigratedConfig.Builder configOfTenant(String name, String description) {
+        var file = ConfigFile.newBuilder()
+                .setFormat(ConfigFormat.TEXT)
+                .setText(name)
+                .putLabels(NacosFile.DESCRIPTION, description);
+        return MigratedConfig.newBuilder().setRelease(file);
+    }
+
     FileKey key(ConfigPrefix.Name name) {
         return new FileKey(tenant(name.environment()), name.application(), name.namespace());
     }
 
     /// Returns the names of a file in the cluster; null for a row that Nacos' clients cannot read.
     ConfigPrefix.@Nullable Name name(FileKey key) {
-        String environment = key.tenant().equals(publicTenant)
-                ? DEFAULT
-                : key.tenant().equals(DEFAULT) ? "@" + DEFAULT : key.tenant();
+        String environment = environment(key.tenant(), publicTenant);
         return environment.isEmpty() || environment.equals(PUBLIC)
                 ? null
                 : new ConfigPrefix.Name(key.group(), environment, DEFAULT, key.dataId());
@@ -170,13 +186,9 @@ record NacosTables(SourceDatabase database, String publicTenant, boolean hasGray
         Map<FileKey, MigratedConfig> tenants = new LinkedHashMap<>();
         for (Row row : database.run("SELECT tenant_id, tenant_name, tenant_desc FROM tenant_info WHERE kp = '1'"
                 + " AND tenant_id NOT IN ('', 'public') ORDER BY tenant_id")) {
-            var file = ConfigFile.newBuilder()
-                    .setFormat(ConfigFormat.TEXT)
-                    .setText(row.text(1))
-                    .putLabels(NacosFile.DESCRIPTION, row.text(2));
             tenants.put(
-                    new FileKey(row.text(0), TENANT_GROUP, TENANT_FILE),
-                    MigratedConfig.newBuilder().setRelease(file).build());
+                    keyOfTenant(row.text(0)),
+                    configOfTenant(row.text(1), row.text(2)).build());
         }
         return tenants;
     }

@@ -5,6 +5,8 @@ import io.althing.cli.migrate.Inventory;
 import io.althing.cli.migrate.MigrateCommand;
 import io.althing.cli.migrate.engine.Part;
 import io.althing.cli.migrate.engine.Part.Match;
+import io.althing.cli.migrate.initial.InitialFile;
+import io.althing.cli.migrate.initial.TopicList;
 import io.althing.cli.migrate.rocketmq.TopicCopy.QueueCopy;
 import io.althing.client.Althing;
 import io.althing.client.error.NotFoundException;
@@ -14,6 +16,7 @@ import io.althing.client.messaging.MessagingAdmin.GroupState;
 import io.althing.client.messaging.TopicSettings;
 import io.althing.client.rpc.Answer;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,14 +42,32 @@ public final class RocketMqMigration extends MigrateCommand {
         super(
                 "rocketmq",
                 "NAME-SERVER:PORT",
-                "the folder store of a stopped broker, or a folder with those of all brokers",
+                "the folder store of a stopped broker, a folder with those of all brokers, or a list of topics",
                 "Copy RocketMQ's topics and groups, and the messages that are not yet consumed.");
     }
 
     @Override
     protected void readFile(Path file, Althing althing, Inventory inventory) throws IOException {
+        if (Files.isRegularFile(file) && InitialFile.formatOf(file) == InitialFile.Format.TOPICS) {
+            addTopics(TopicList.read(file), althing.messagingAdmin(), inventory);
+            return;
+        }
         BrokerFiles.openAll(file, this::add);
         read(althing, inventory);
+    }
+
+    /// Adds the topics of a list. A topic that exists keeps its settings.
+    private static void addTopics(List<TopicList.Topic> topics, MessagingAdmin admin, Inventory inventory) {
+        inventory.add(topicsPart(topics.stream().map(TopicList.Topic::settings).toList(), admin));
+    }
+
+    private static Part<TopicSettings> topicsPart(List<TopicSettings> topics, MessagingAdmin admin) {
+        return Part.single(
+                "topics",
+                topics,
+                TopicSettings::name,
+                topic -> Match.of(find(admin.topic(topic.name())) != null, true),
+                topic -> admin.create(topic).await());
     }
 
     @Override
@@ -81,12 +102,7 @@ public final class RocketMqMigration extends MigrateCommand {
             topics.add(TopicCopy.plan(
                     name, topic.getValue(), catalog.orderedTopics.contains(name), find(admin.topic(name)), althing));
         }
-        inventory.add(Part.single(
-                "topics",
-                topics.stream().map(TopicCopy::settings).toList(),
-                TopicSettings::name,
-                topic -> Match.of(find(admin.topic(topic.name())) != null, true),
-                topic -> admin.create(topic).await()));
+        inventory.add(topicsPart(topics.stream().map(TopicCopy::settings).toList(), admin));
         inventory.add(Part.single(
                 "groups",
                 List.copyOf(catalog.groups.values()),

@@ -12,6 +12,7 @@ import io.althing.platform.state.Table;
 import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.cluster.AuditAction;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
@@ -56,13 +57,23 @@ public final class MigrationModule extends TypedStateMachine<MigrationOperation>
     private static final Table<String, Subject> READ_ONLY =
             Table.of(2, "read_only", String.class, Subject.class).retention(UNTIL_FINISHED);
 
+    /// The load of the initial data, in a single row with the empty key.
+    private static final Table<String, InitialLoad> INITIAL_LOAD = Table.of(
+                    3, "initial_load", String.class, InitialLoad.class)
+            .since(FeatureLevel.THIRD)
+            .retention(Retention.limitedTo(1, "The row stays, so that the data is never loaded again.")
+                    .harmlessBecause("A cluster has only one load."));
+
     public static final MigrationModule MACHINE = new MigrationModule();
 
     /// The migration after a request.
     public record Changed(MigrationRecord migration) implements ModuleResponse {}
 
+    /// How far the load of the initial data has come.
+    public record InitialLoad(String digest, int stepsDone, int steps) implements ModuleResponse {}
+
     private MigrationModule() {
-        super(20, "migrations", MigrationOperation.class, List.of(MIGRATIONS, READ_ONLY));
+        super(20, "migrations", MigrationOperation.class, List.of(MIGRATIONS, READ_ONLY, INITIAL_LOAD));
     }
 
     /// Returns a migration, or refuses the request if there is none with this name.
@@ -84,12 +95,15 @@ public final class MigrationModule extends TypedStateMachine<MigrationOperation>
 
     @Override
     protected ModuleResponse execute(MigrationOperation operation, Workspace keys) {
+        if (operation instanceof MigrationOperation.AdvanceInitialLoad advance) {
+            return advance(advance, keys);
+        }
         String name = operation.name();
         MigrationRecord before = operation instanceof MigrationOperation.BeginMigration begin
                 ? begin(begin, keys)
                 : existing(keys, name);
         MigrationRecord after = switch (operation) {
-            case MigrationOperation.BeginMigration _ -> before;
+            case MigrationOperation.BeginMigration _, MigrationOperation.AdvanceInitialLoad _ -> before;
             case MigrationOperation.ClaimMigration claim -> claim(claim, before);
             case MigrationOperation.AdmitCopy admit -> admit(admit, before, keys);
             case MigrationOperation.AdmitVersionedCopy admit -> {
@@ -124,6 +138,21 @@ public final class MigrationModule extends TypedStateMachine<MigrationOperation>
             store(name, after, keys);
         }
         return new Changed(after);
+    }
+
+    /// Returns the load of the initial data, or null if none has begun.
+    public static @Nullable InitialLoad initialLoad(KeyspaceView keys) {
+        return INITIAL_LOAD.get(keys, "");
+    }
+
+    private static InitialLoad advance(MigrationOperation.AdvanceInitialLoad advance, Workspace keys) {
+        var expected = new InitialLoad(advance.name(), advance.stepsDone(), advance.steps());
+        if (!(initialLoad(keys) instanceof InitialLoad stored ? stored.equals(expected) : advance.stepsDone() == 0)) {
+            throw Refusal.Kind.ABORTED.because("the load of the initial data is at another step: read it again");
+        }
+        var after = new InitialLoad(advance.name(), advance.stepsDone() + 1, advance.steps());
+        INITIAL_LOAD.put(keys, "", after);
+        return after;
     }
 
     private static void store(String name, MigrationRecord migration, Workspace keys) {

@@ -113,4 +113,17 @@ public sealed interface MigrationOperation {
     }
 
     record FinishMigration(String name, boolean isForced) implements MigrationOperation {}
+
+    /// Counts one step of the load of a new cluster's initial data, if exactly `stepsDone` steps are
+    /// done. The other command of its batch is the step. The response is the load after the request.
+    ///
+    /// @param name the digest of the data
+    @Since(3)
+    record AdvanceInitialLoad(String name, int stepsDone, int steps) implements MigrationOperation, Validated {
+        @Override
+        public void validate() {
+            require(name.length() <= TEXT_LENGTH_MAX, "the digest is too long");
+            require(stepsDone >= 0 && stepsDone < steps, "the load has no such step");
+        }
+    }
 }
