@@ -81,14 +81,20 @@ jobs:
             verification/integration/target/upgrade/*/*.log
           retention-days: 14
 
-  # The image of a release runs in containers, which need root. The job above skips this test.
-  chart:
+  # The image of a release runs in containers, which need root. The job above skips these tests.
+  containers:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        test: [ChartOnNodeTest, ChartOnKubeletTest, ComposeOnEnginesTest, ImageOnEnginesTest]
     steps:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+          # The tests of an upgrade build the last release from its commit.
+          fetch-depth: 0
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
@@ -98,7 +104,8 @@ jobs:
         with:
           init-shell: none
       - run: sudo apt-get update -qq && sudo apt-get install -y -qq mmdebstrap debian-archive-keyring
-      - run: sudo -E env "PATH=$PATH" .ci/run --only ChartOnNodeTest
+      - run: sudo git config --system safe.directory '*'
+      - run: sudo -E env "PATH=$PATH" .ci/run --thorough --only ${{ matrix.test }}
 
   # The servers of Nacos and Apollo are in no package registry, so the job above skips these comparisons.
   configuration-servers:

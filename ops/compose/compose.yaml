@@ -9,13 +9,10 @@ x-settings: &settings
   ETCD_INITIAL_CLUSTER: m1=http${TLS_DIR:+s}://m1:2380,m2=http${TLS_DIR:+s}://m2:2380,m3=http${TLS_DIR:+s}://m3:2380
   ETCD_INITIAL_CLUSTER_TOKEN: ${CLUSTER_TOKEN:-althing}
   ETCD_LISTEN_PEER_URLS: http${TLS_DIR:+s}://0.0.0.0:2380
-  ETCD_LISTEN_CLIENT_URLS: http${TLS_DIR:+s}://0.0.0.0:2379
-  # Otherwise a web page could reach the published ports through a host name of its own.
-  ETCD_HOST_WHITELIST: localhost,127.0.0.1,m1,m2,m3,${ADVERTISED_HOST:-}
   # For ctl in the containers.
   ALTHING_ENDPOINTS: http${TLS_DIR:+s}://m1:2379,http${TLS_DIR:+s}://m2:2379,http${TLS_DIR:+s}://m3:2379
 
-  # The clients of some protocols ask one member for the addresses of all.
+  # The protocols that are on, and those of them that require TLS.
   # generated: compose-settings
   ETCD_PROTOCOLS: "\
     ${APOLLO_PORT:+apollo,}\
@@ -29,21 +26,16 @@ x-settings: &settings
     ${TERRAFORM_PORT:+terraform,}\
     ${ZOOKEEPER_PORT:+zookeeper,}\
     "
-  ETCD_APOLLO_LISTEN_URLS: ${APOLLO_PORT:+${APOLLO_TRANSPORT:-tcp}://0.0.0.0:8080}
-  ETCD_APOLLO_SERVICE_ADDRESSES: ${APOLLO_PORT:+${ADVERTISED_HOST:+m1=${ADVERTISED_HOST}:${APOLLO_PORT},m2=${ADVERTISED_HOST}:1${APOLLO_PORT},m3=${ADVERTISED_HOST}:2${APOLLO_PORT}}}
-  ETCD_CONSUL_LISTEN_URLS: ${CONSUL_PORT:+${CONSUL_TRANSPORT:-tcp}://0.0.0.0:8500}
-  ETCD_DNS_LISTEN_TCP: ${DNS_PORT:+tcp://0.0.0.0:8600}
-  ETCD_DNS_LISTEN_UDP: ${DNS_PORT:+udp://0.0.0.0:8600}
-  ETCD_KUBERNETES_LISTEN_URLS: ${KUBERNETES_PORT:+${KUBERNETES_TRANSPORT:-tcp}://0.0.0.0:6443}
-  ETCD_NACOS_LISTEN_URLS: ${NACOS_PORT:+${NACOS_TRANSPORT:-tcp}://0.0.0.0:8848}
-  ETCD_NACOS_GRPC_LISTEN_URLS: ${NACOS_PORT:+${NACOS_TRANSPORT:-tcp}://0.0.0.0:9848}
-  ETCD_REDIS_LISTEN_URLS: ${REDIS_PORT:+${REDIS_TRANSPORT:-tcp}://0.0.0.0:6379}
-  ETCD_REDIS_ADVERTISED_ADDRESSES: ${REDIS_PORT:+${ADVERTISED_HOST:+m1=${ADVERTISED_HOST}:${REDIS_PORT},m2=${ADVERTISED_HOST}:1${REDIS_PORT},m3=${ADVERTISED_HOST}:2${REDIS_PORT}}}
-  ETCD_ROCKETMQ_LISTEN_URLS: ${ROCKETMQ_PORT:+${ROCKETMQ_TRANSPORT:-tcp}://0.0.0.0:8081}
-  ETCD_ROCKETMQ_CLASSIC_LISTEN_URLS: ${ROCKETMQ_PORT:+${ROCKETMQ_TRANSPORT:-tcp}://0.0.0.0:9876}
-  ETCD_ROCKETMQ_ADVERTISED_ADDRESSES: ${ROCKETMQ_PORT:+${ADVERTISED_HOST:+m1=${ADVERTISED_HOST}:${ROCKETMQ_CLASSIC_PORT:-9876},m2=${ADVERTISED_HOST}:1${ROCKETMQ_CLASSIC_PORT:-9876},m3=${ADVERTISED_HOST}:2${ROCKETMQ_CLASSIC_PORT:-9876}}}
-  ETCD_SEATA_LISTEN_URLS: ${SEATA_PORT:+${SEATA_TRANSPORT:-tcp}://0.0.0.0:8091}
-  ETCD_ZOOKEEPER_LISTEN_URLS: ${ZOOKEEPER_PORT:+${ZOOKEEPER_TRANSPORT:-tcp}://0.0.0.0:2181}
+  ETCD_APOLLO_LISTEN_URLS: ${APOLLO_PORT:+${APOLLO_TRANSPORT:+${APOLLO_TRANSPORT}://0.0.0.0:8080}}
+  ETCD_CONSUL_LISTEN_URLS: ${CONSUL_PORT:+${CONSUL_TRANSPORT:+${CONSUL_TRANSPORT}://0.0.0.0:8500}}
+  ETCD_KUBERNETES_LISTEN_URLS: ${KUBERNETES_PORT:+${KUBERNETES_TRANSPORT:+${KUBERNETES_TRANSPORT}://0.0.0.0:6443}}
+  ETCD_NACOS_LISTEN_URLS: ${NACOS_PORT:+${NACOS_TRANSPORT:+${NACOS_TRANSPORT}://0.0.0.0:8848}}
+  ETCD_NACOS_GRPC_LISTEN_URLS: ${NACOS_PORT:+${NACOS_TRANSPORT:+${NACOS_TRANSPORT}://0.0.0.0:9848}}
+  ETCD_REDIS_LISTEN_URLS: ${REDIS_PORT:+${REDIS_TRANSPORT:+${REDIS_TRANSPORT}://0.0.0.0:6379}}
+  ETCD_ROCKETMQ_LISTEN_URLS: ${ROCKETMQ_PORT:+${ROCKETMQ_TRANSPORT:+${ROCKETMQ_TRANSPORT}://0.0.0.0:8081}}
+  ETCD_ROCKETMQ_CLASSIC_LISTEN_URLS: ${ROCKETMQ_PORT:+${ROCKETMQ_TRANSPORT:+${ROCKETMQ_TRANSPORT}://0.0.0.0:9876}}
+  ETCD_SEATA_LISTEN_URLS: ${SEATA_PORT:+${SEATA_TRANSPORT:+${SEATA_TRANSPORT}://0.0.0.0:8091}}
+  ETCD_ZOOKEEPER_LISTEN_URLS: ${ZOOKEEPER_PORT:+${ZOOKEEPER_TRANSPORT:+${ZOOKEEPER_TRANSPORT}://0.0.0.0:2181}}
   # end
 
   ETCD_CERT_FILE: ${TLS_DIR:+/tls/client/tls.crt}
@@ -63,13 +55,13 @@ x-settings: &settings
 
 x-member: &member
   image: ${MEMBER_IMAGE:-althing:1.1.0}
+  command: [serve, --listen=0.0.0.0]
   # Other settings of the members, and the credentials for S3.
   env_file: [{path: members.env, required: false}]
   restart: unless-stopped
   stop_grace_period: 60s
   # The heap is half of it: see docs/operate/sizing.md.
   mem_limit: ${MEMBER_MEMORY:-1g}
-  ulimits: {nofile: 65536}
   read_only: true
   # The JVM unpacks native libraries here.
   tmpfs: ["/tmp:exec,mode=1777"]
@@ -79,8 +71,10 @@ x-member: &member
     test: [CMD, /opt/althing/healthcheck, readyz]
     interval: 5s
     timeout: 5s
-    start_period: 60s
+    # `up --wait` returns as soon as the check passes, and fails if a busy machine needs longer than this.
+    start_period: 10m
 
+# PUBLISHED_AT tells clients that come through published ports where the members are. Containers get m1, m2 and m3.
 # A port cannot be left out by a variable. That of a protocol that is off gets any free port, where nothing answers.
 services:
   m1:
@@ -89,8 +83,22 @@ services:
       <<: *settings
       ETCD_NAME: m1
       ETCD_INITIAL_ADVERTISE_PEER_URLS: http${TLS_DIR:+s}://m1:2380
-      ETCD_ADVERTISE_CLIENT_URLS: http${TLS_DIR:+s}://${ADVERTISED_HOST:-m1}:2379
-      ETCD_ROCKETMQ_BROKER_ADDRESS: ${ROCKETMQ_PORT:+${ADVERTISED_HOST:+${ADVERTISED_HOST}:${ROCKETMQ_CLASSIC_PORT:-9876}}}
+      # generated: compose-published-m1
+      ETCD_PUBLISHED_AT: "etcd@${ADVERTISED_HOST:-127.0.0.1}:2379\
+        ${APOLLO_PORT:+,apollo@${ADVERTISED_HOST:-127.0.0.1}:${APOLLO_PORT}}\
+        ${CONSUL_PORT:+,consul@${ADVERTISED_HOST:-127.0.0.1}:${CONSUL_PORT}}\
+        ${DNS_PORT:+,dns-tcp@${ADVERTISED_HOST:-127.0.0.1}:${DNS_PORT}}\
+        ${DNS_PORT:+,dns-udp@${ADVERTISED_HOST:-127.0.0.1}:${DNS_PORT}}\
+        ${KUBERNETES_PORT:+,kubernetes@${ADVERTISED_HOST:-127.0.0.1}:${KUBERNETES_PORT}}\
+        ${NACOS_PORT:+,nacos@${ADVERTISED_HOST:-127.0.0.1}:${NACOS_PORT}}\
+        ${NACOS_PORT:+,nacos-grpc@${ADVERTISED_HOST:-127.0.0.1}:${NACOS_GRPC_PORT:-9848}}\
+        ${REDIS_PORT:+,redis@${ADVERTISED_HOST:-127.0.0.1}:${REDIS_PORT}}\
+        ${ROCKETMQ_PORT:+,rocketmq@${ADVERTISED_HOST:-127.0.0.1}:${ROCKETMQ_PORT}}\
+        ${ROCKETMQ_PORT:+,rocketmq-classic@${ADVERTISED_HOST:-127.0.0.1}:${ROCKETMQ_CLASSIC_PORT:-9876}}\
+        ${SEATA_PORT:+,seata@${ADVERTISED_HOST:-127.0.0.1}:${SEATA_PORT}}\
+        ${ZOOKEEPER_PORT:+,zookeeper@${ADVERTISED_HOST:-127.0.0.1}:${ZOOKEEPER_PORT}}\
+        "
+      # end
     volumes:
       - "m1:/var/lib/althing"
       - "${BACKUP_DIR:-backups}:/var/backups/althing"
@@ -118,8 +126,22 @@ services:
       <<: *settings
       ETCD_NAME: m2
       ETCD_INITIAL_ADVERTISE_PEER_URLS: http${TLS_DIR:+s}://m2:2380
-      ETCD_ADVERTISE_CLIENT_URLS: http${TLS_DIR:+s}://${ADVERTISED_HOST:-m2}:${ADVERTISED_HOST:+2}2379
-      ETCD_ROCKETMQ_BROKER_ADDRESS: ${ROCKETMQ_PORT:+${ADVERTISED_HOST:+${ADVERTISED_HOST}:1${ROCKETMQ_CLASSIC_PORT:-9876}}}
+      # generated: compose-published-m2
+      ETCD_PUBLISHED_AT: "etcd@${ADVERTISED_HOST:-127.0.0.1}:22379\
+        ${APOLLO_PORT:+,apollo@${ADVERTISED_HOST:-127.0.0.1}:1${APOLLO_PORT}}\
+        ${CONSUL_PORT:+,consul@${ADVERTISED_HOST:-127.0.0.1}:1${CONSUL_PORT}}\
+        ${DNS_PORT:+,dns-tcp@${ADVERTISED_HOST:-127.0.0.1}:1${DNS_PORT}}\
+        ${DNS_PORT:+,dns-udp@${ADVERTISED_HOST:-127.0.0.1}:1${DNS_PORT}}\
+        ${KUBERNETES_PORT:+,kubernetes@${ADVERTISED_HOST:-127.0.0.1}:1${KUBERNETES_PORT}}\
+        ${NACOS_PORT:+,nacos@${ADVERTISED_HOST:-127.0.0.1}:1${NACOS_PORT}}\
+        ${NACOS_PORT:+,nacos-grpc@${ADVERTISED_HOST:-127.0.0.1}:1${NACOS_GRPC_PORT:-9848}}\
+        ${REDIS_PORT:+,redis@${ADVERTISED_HOST:-127.0.0.1}:1${REDIS_PORT}}\
+        ${ROCKETMQ_PORT:+,rocketmq@${ADVERTISED_HOST:-127.0.0.1}:1${ROCKETMQ_PORT}}\
+        ${ROCKETMQ_PORT:+,rocketmq-classic@${ADVERTISED_HOST:-127.0.0.1}:1${ROCKETMQ_CLASSIC_PORT:-9876}}\
+        ${SEATA_PORT:+,seata@${ADVERTISED_HOST:-127.0.0.1}:1${SEATA_PORT}}\
+        ${ZOOKEEPER_PORT:+,zookeeper@${ADVERTISED_HOST:-127.0.0.1}:1${ZOOKEEPER_PORT}}\
+        "
+      # end
     volumes:
       - "m2:/var/lib/althing"
       - "${BACKUP_DIR:-backups}:/var/backups/althing"
@@ -147,8 +169,22 @@ services:
       <<: *settings
       ETCD_NAME: m3
       ETCD_INITIAL_ADVERTISE_PEER_URLS: http${TLS_DIR:+s}://m3:2380
-      ETCD_ADVERTISE_CLIENT_URLS: http${TLS_DIR:+s}://${ADVERTISED_HOST:-m3}:${ADVERTISED_HOST:+3}2379
-      ETCD_ROCKETMQ_BROKER_ADDRESS: ${ROCKETMQ_PORT:+${ADVERTISED_HOST:+${ADVERTISED_HOST}:2${ROCKETMQ_CLASSIC_PORT:-9876}}}
+      # generated: compose-published-m3
+      ETCD_PUBLISHED_AT: "etcd@${ADVERTISED_HOST:-127.0.0.1}:32379\
+        ${APOLLO_PORT:+,apollo@${ADVERTISED_HOST:-127.0.0.1}:2${APOLLO_PORT}}\
+        ${CONSUL_PORT:+,consul@${ADVERTISED_HOST:-127.0.0.1}:2${CONSUL_PORT}}\
+        ${DNS_PORT:+,dns-tcp@${ADVERTISED_HOST:-127.0.0.1}:2${DNS_PORT}}\
+        ${DNS_PORT:+,dns-udp@${ADVERTISED_HOST:-127.0.0.1}:2${DNS_PORT}}\
+        ${KUBERNETES_PORT:+,kubernetes@${ADVERTISED_HOST:-127.0.0.1}:2${KUBERNETES_PORT}}\
+        ${NACOS_PORT:+,nacos@${ADVERTISED_HOST:-127.0.0.1}:2${NACOS_PORT}}\
+        ${NACOS_PORT:+,nacos-grpc@${ADVERTISED_HOST:-127.0.0.1}:2${NACOS_GRPC_PORT:-9848}}\
+        ${REDIS_PORT:+,redis@${ADVERTISED_HOST:-127.0.0.1}:2${REDIS_PORT}}\
+        ${ROCKETMQ_PORT:+,rocketmq@${ADVERTISED_HOST:-127.0.0.1}:2${ROCKETMQ_PORT}}\
+        ${ROCKETMQ_PORT:+,rocketmq-classic@${ADVERTISED_HOST:-127.0.0.1}:2${ROCKETMQ_CLASSIC_PORT:-9876}}\
+        ${SEATA_PORT:+,seata@${ADVERTISED_HOST:-127.0.0.1}:2${SEATA_PORT}}\
+        ${ZOOKEEPER_PORT:+,zookeeper@${ADVERTISED_HOST:-127.0.0.1}:2${ZOOKEEPER_PORT}}\
+        "
+      # end
     volumes:
       - "m3:/var/lib/althing"
       - "${BACKUP_DIR:-backups}:/var/backups/althing"

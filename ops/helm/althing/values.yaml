@@ -47,6 +47,10 @@ tls:
   # Whether all clients with TLS need a certificate of ca.crt. Its common name is their user.
   clientCertificates: false
 
+# A secret with the key `password`. The members then turn authentication on, with that password for root, before they
+# serve any client. Once authentication is on, a new value does not change the password.
+rootPasswordSecretName: ""
+
 # Continuous backups: to S3, or to a volume. Empty times stand for the member's defaults.
 backup:
   s3:

@@ -73,8 +73,10 @@
 
 {{- $own := include "althing.flags" . }}
 {{- range $flag, $_ := .Values.settings }}
-{{- if or (contains (printf "--%s=" $flag) $own) (hasPrefix "backup-" $flag) }}
+{{- if or (contains (printf "--%s=" $flag) $own) (hasPrefix "backup-" $flag) (regexMatch "(^|-)listen-(client-urls|urls|tcp|udp)$" $flag) }}
 {{- $errors = append $errors (printf "settings.%s is a flag that the chart sets: use the chart's value for it." $flag) }}
+{{- else if eq $flag "root-password" }}
+{{- $errors = append $errors "settings.root-password would be readable in the pod's arguments: put it into a secret, and set rootPasswordSecretName." }}
 {{- else if eq $flag "config-file" "force-new-cluster" "create-cluster" "initial-cluster" "initial-cluster-state" "initial-cluster-token" }}
 {{- $errors = append $errors (printf "settings.%s cannot be given to all members: remove it." $flag) }}
 {{- end }}

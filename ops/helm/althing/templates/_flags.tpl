@@ -32,12 +32,14 @@
 {{- $scheme := include "althing.scheme" . -}}
 {{ include "althing.identityFlags" . }}
 {{ include "althing.peerFlags" . }}
-- --listen-client-urls={{ $scheme }}://0.0.0.0:2379
-{{- /* Apollo's clients learn the hosts of the other members from this URL. */}}
+- --listen=0.0.0.0
+{{- /* The clients of all protocols learn the host of this member from this URL. */}}
 - --advertise-client-urls={{ $scheme }}://$(POD_NAME).{{ include "althing.clientDomain" . }}:2379
 - --listen-metrics-urls=http://{{ ternary "0.0.0.0" "127.0.0.1" .Values.metrics.enabled }}:2381
 {{- range (include "althing.protocolPorts" . | fromYaml).all }}
-- --{{ .flag }}={{ .scheme }}://0.0.0.0:{{ .port }}
+{{- if eq .scheme "tls" }}
+- --{{ .flag }}=tls://0.0.0.0:{{ .port }}
+{{- end }}
 {{- end }}
 {{- if .Values.protocols.dns.requireTls }}
 - --dns-listen-udp=

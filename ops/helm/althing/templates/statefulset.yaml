@@ -7,6 +7,10 @@
 env:
   - name: POD_NAME
     valueFrom: {fieldRef: {fieldPath: metadata.name}}
+  {{- with .Values.rootPasswordSecretName }}
+  - name: ALTHING_ROOT_PASSWORD
+    valueFrom: {secretKeyRef: {name: {{ quote . }}, key: password}}
+  {{- end }}
 {{- with .Values.backup.s3.credentialsSecretName }}
 envFrom:
   - secretRef: {name: {{ quote . }}}

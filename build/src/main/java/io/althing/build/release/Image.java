@@ -135,7 +135,7 @@ final class Image {
         all.put("StopSignal", "SIGTERM");
         all.put(
                 "Healthcheck",
-                Map.of("Test", check, "Interval", nanos(10), "Timeout", nanos(5), "StartPeriod", nanos(60)));
+                Map.of("Test", check, "Interval", nanos(10), "Timeout", nanos(5), "StartPeriod", nanos(600)));
         all.put(
                 "Labels",
                 Map.of("org.opencontainers.image.title", "Althing", "org.opencontainers.image.version", version));

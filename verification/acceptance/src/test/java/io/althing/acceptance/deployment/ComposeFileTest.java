@@ -50,7 +50,8 @@ class ComposeFileTest {
     }
 
     private static ServerConfig member(Object services, String name) throws UsageException {
-        Settings settings = Settings.read(List.of(), at(services, name + ".environment"));
+        List<String> command = at(services, name + ".command");
+        Settings settings = Settings.read(command.subList(1, command.size()), at(services, name + ".environment"));
         assertThat(settings.unknownVariables()).isEmpty();
         return ServerConfigParser.parse(settings);
     }
@@ -79,9 +80,9 @@ class ComposeFileTest {
             assertThat(targets).containsAll(Deployment.defaultPorts()).contains("2379/tcp");
         }
         assertThat(ofHost).doesNotHaveDuplicates().contains("22379/tcp", "18848/tcp", "19848/tcp", "28080/tcp");
-        assertThat(member(services, "m2").urls().advertiseClient()).containsExactly("http://127.0.0.1:22379");
-        assertThat(Deployment.<String>at(services, "m1.environment.ETCD_APOLLO_SERVICE_ADDRESSES"))
-                .isEqualTo("m1=127.0.0.1:8080,m2=127.0.0.1:18080,m3=127.0.0.1:28080");
+        assertThat(Deployment.<String>at(services, "m2.environment.ETCD_PUBLISHED_AT")
+                        .split(","))
+                .contains("etcd@127.0.0.1:22379", "apollo@127.0.0.1:18080", "rocketmq-classic@127.0.0.1:19876");
     }
 
     @Test
@@ -104,7 +105,7 @@ class ComposeFileTest {
             ServerConfig member = member(services, name);
             assertThat(Deployment.listenUrls(member)).isEmpty();
             assertThat(published(services, name)).hasSize(1);
-            assertThat(member.urls().advertiseClient()).containsExactly("http://" + name + ":2379");
+            assertThat(member.urls().listenClient()).containsExactly("http://0.0.0.0:2379");
             assertThat(member.backup()).isNull();
         }
     }

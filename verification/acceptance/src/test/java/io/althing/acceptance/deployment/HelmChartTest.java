@@ -49,6 +49,7 @@ class HelmChartTest {
             "external.domain=example.com,external.sourceRanges={10.0.0.0/8},external.annotations.team=a",
             "secrets={keys},image.pullSecrets={registry},storage.className=fast,serviceAccountName=backups",
             "priorityClassName=high,nodeSelector.disk=ssd,tolerations[0].operator=Exists,podLabels.team=a",
+            "rootPasswordSecretName=root",
             "podAnnotations.team=a,settings.auto-compaction-retention=1h,updateStrategy=OnDelete");
 
     private final List<Process> processes = new ArrayList<>();
@@ -232,7 +233,7 @@ class HelmChartTest {
                                 "tls.enabled=false,tls.clientCertificates=true,protocols.dns.requireTls=true",
                                 "protocols.seata.enabled=true,protocols.seata.requireTls=true,backup.retention=1d",
                                 "backup.s3.endpoint=http://s3,restore.cluster=066d3a070bf89b39,external.domain=a.b",
-                                "resources.limits.memory=512Mi,settings.name=a,settings.apollo-environment=prod")
+                                "resources.limits.memory=512Mi,settings.name=a,settings.root-password=a,settings.apollo-environment=prod")
                         .ofFailure())
                 .contains(
                         "tls.clientCertificates has no effect",
@@ -245,6 +246,7 @@ class HelmChartTest {
                         "a clusterToken that was not used before",
                         "external.sourceRanges is missing",
                         "give at least 1Gi",
+                        "set rootPasswordSecretName",
                         "settings.name is a flag that the chart sets",
                         "settings.apollo-environment is for a protocol that is off");
     }

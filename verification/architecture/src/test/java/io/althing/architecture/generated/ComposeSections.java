@@ -10,6 +10,7 @@ import java.util.List;
 /// The generated lines of the Compose file. A protocol is on if the variable `NAME_PORT` is set.
 final class ComposeSections {
     private static final int CLIENT_PORT = 2379;
+    private static final String HOST = "${ADVERTISED_HOST:-127.0.0.1}";
 
     private ComposeSections() {}
 
@@ -30,17 +31,26 @@ final class ComposeSections {
         lines.add("  \"");
         for (DeclaredPort port : DeclaredPort.all()) {
             // UDP has no TLS, so such a protocol cannot refuse unencrypted clients.
-            String transport = port.protocol().ports().stream().anyMatch(ProtocolPort::isUdp)
-                    ? port.transport()
-                    : "${" + capitals(port.protocol().name()) + "_TRANSPORT:-tcp}";
-            lines.add(setting(port.flag(), ifOn(port.protocol(), transport + "://0.0.0.0:" + port.number())));
-            var addresses = port.port().memberAddresses();
-            if (addresses != null) {
-                String all = "${ADVERTISED_HOST:+m1=%1$s:%2$s,m2=%1$s:1%2$s,m3=%1$s:2%2$s}"
-                        .formatted("${ADVERTISED_HOST}", published(port));
-                lines.add(setting(port.flagOf(addresses), ifOn(port.protocol(), all)));
+            if (port.protocol().ports().stream().noneMatch(ProtocolPort::isUdp)) {
+                String url = "${%1$s_TRANSPORT:+${%1$s_TRANSPORT}://0.0.0.0:%2$d}"
+                        .formatted(capitals(port.protocol().name()), port.number());
+                lines.add(setting(port.flag(), ifOn(port.protocol(), url)));
             }
         }
+        return lines;
+    }
+
+    /// Returns the setting that names the published ports of a member.
+    ///
+    /// @param digit what precedes the ports of m1 at this member
+    static List<String> publishedAt(String digit, int clientPort) {
+        List<String> lines = new ArrayList<>();
+        lines.add(setting("published-at", "\"etcd@" + HOST + ":" + clientPort + "\\"));
+        for (DeclaredPort port : DeclaredPort.all()) {
+            String entry = "," + port.port().label(port.protocol().name()) + "@" + HOST + ":" + digit + published(port);
+            lines.add("  " + ifOn(port.protocol(), entry) + "\\");
+        }
+        lines.add("  \"");
         return lines;
     }
 

@@ -76,6 +76,9 @@ class GeneratedFilesTest {
                 "ops/compose/compose.yaml",
                 sections(Map.of(
                         "compose-settings", ComposeSections.settings(),
+                        "compose-published-m1", ComposeSections.publishedAt("", 2379),
+                        "compose-published-m2", ComposeSections.publishedAt("1", 22379),
+                        "compose-published-m3", ComposeSections.publishedAt("2", 32379),
                         "compose-ports-m1", ComposeSections.ports(""),
                         "compose-ports-m2", ComposeSections.ports("1"),
                         "compose-ports-m3", ComposeSections.ports("2"))));
