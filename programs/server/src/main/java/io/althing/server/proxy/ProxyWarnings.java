@@ -21,7 +21,8 @@ final class ProxyWarnings {
         if (NettyChannels.remoteAddress(channel) instanceof InetSocketAddress sender && isDue(kind)) {
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "event=proxy_not_trusted from={0} note=\"{2}; if this is your proxy, pass --trusted-proxy={0}={1}\"",
+                    "event=proxy_not_trusted from={0} note=\"{2}; if this is your proxy, pass"
+                            + " --trusted-proxy={0}={1}\"",
                     sender.getAddress().getHostAddress(),
                     kind,
                     kind.equals(TrustedProxies.FORWARDED)

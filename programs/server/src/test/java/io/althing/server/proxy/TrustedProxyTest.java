@@ -210,7 +210,7 @@ class TrustedProxyTest {
                 String listed = "";
                 for (int i = 0; i < 100 && !listed.contains(client); i++) {
                     try (Socket _ = connect(port(module.name()), from(client))) {
-                        listed = once(clientPort(), "", request("POST /ui/clients", "{}"));
+                        listed = once(clientPort(), "", request("POST /ui/clients", "{}", "Content-Type: application/json"));
                     }
                 }
                 assertThat(listed).contains("\"protocol\":\"" + module.name() + "\",\"address\":\"" + client + "\"");
