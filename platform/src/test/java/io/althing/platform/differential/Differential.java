@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 ///
 /// Three system properties override a test's choices: `differential.seed` is the first seed,
 /// `differential.cases` the number of cases, and `differential.shrinks` the number of cases that
-/// shrinking may run in total.
+/// shrinking may run in total. With `-Ddifferential.verbose=true`, every difference is printed.
 ///
 /// @param <C> a case, such as a list of calls or a configuration. The report prints its `toString`.
 public final class Differential<C> {
@@ -109,6 +109,9 @@ public final class Differential<C> {
             for (int i = 0; i < batch.size(); i++) {
                 failed += results.get(i).isEmpty() ? 0 : 1;
                 for (Difference each : results.get(i)) {
+                    if (Boolean.getBoolean("differential.verbose")) {
+                        System.out.println("Found with seed " + seeds.get(i) + ": " + each);
+                    }
                     findings.putIfAbsent(each.kind(), new Finding<>(seeds.get(i), batch.get(i), each));
                 }
             }
