@@ -1,5 +1,7 @@
 package io.althing.access;
 
+import io.althing.protocol.seata.wire.ResourceUnregistration;
+import io.althing.protocol.seata.wire.MessageReader;
 import com.google.gson.Gson;
 import io.althing.platform.permission.DeclaredRoute;
 import io.althing.protocol.seata.wire.Frame;
@@ -23,6 +25,9 @@ record SeataWire(int port) implements Wire {
     private static final int HEAD_BYTES = 16;
 
     private static short type(String request) {
+        if (request.startsWith("UNREG_RM ")) {
+            return new ResourceUnregistration().getTypeCode();
+        }
         try {
             return MessageType.class
                     .getField("TYPE_" + request.split(" ", 2)[0])
@@ -45,9 +50,7 @@ record SeataWire(int port) implements Wire {
     @Override
     public Reply send(String request, Client client) throws IOException {
         short type = type(request);
-        Class<? extends AbstractMessage> kind = type == MessageType.TYPE_REG_CLT
-                ? ManagerRegistration.class
-                : MessageCodecFactory.getMessage(type).getClass();
+        Class<? extends AbstractMessage> kind = MessageReader.emptyMessage(type).getClass();
         try (var socket = new Socket("127.0.0.1", port)) {
             socket.setSoTimeout(60_000);
             write(
@@ -78,8 +81,8 @@ record SeataWire(int port) implements Wire {
         }
         var body = ByteBuffer.wrap(in.readNBytes(ByteBuffer.wrap(head).getInt(3) - HEAD_BYTES));
         short type = body.getShort();
-        AbstractMessage message = MessageCodecFactory.getMessage(type);
-        MessageCodecFactory.getMessageCodec(type, (byte) 1).decode(message, body);
+        AbstractMessage message = MessageReader.emptyMessage(type);
+        Frame.codec(type).decode(message, body);
         String json = JSON.toJson(message);
         return new Reply(json.contains("\"Success\"") || json.contains("\"identified\":true"), json);
     }

@@ -1,5 +1,6 @@
 package io.althing.protocol.seata;
 
+import io.althing.protocol.seata.wire.MessageReader;
 import io.althing.protocol.seata.wire.Frame;
 import io.althing.protocol.seata.wire.ManagerRegistration;
 import io.netty.buffer.ByteBufUtil;
@@ -15,7 +16,7 @@ import org.apache.seata.serializer.seata.MessageCodecFactory;
 final class RawClient implements AutoCloseable {
     private static final int TIMEOUT_MILLIS = 60_000;
     private static final int HEAD_BYTES = 16;
-    private static final byte VERSION = 1;
+    
 
     private final Socket socket;
     private final DataInputStream in;
@@ -63,8 +64,8 @@ final class RawClient implements AutoCloseable {
         }
         ByteBuffer rest = ByteBuffer.wrap(body);
         short type = rest.getShort();
-        AbstractMessage message = MessageCodecFactory.getMessage(type);
-        MessageCodecFactory.getMessageCodec(type, VERSION).decode(message, rest);
+        AbstractMessage message = MessageReader.emptyMessage(type);
+        Frame.codec(type).decode(message, rest);
         return new Received(head[9], fields.getInt(12), message);
     }
 

@@ -1,5 +1,6 @@
 package io.althing.protocol.seata;
 
+import io.althing.protocol.seata.wire.ResourceUnregistration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.protocol.seata.wire.Frame;
@@ -46,6 +47,29 @@ class ResourceOwnersTest {
                             .isInstanceOf(GlobalStatusResponse.class);
                 }
             }
+        }
+    }
+
+    @Test
+    void aCallMovesToAnotherClientWhenItsResourceIsUnregistered() throws Exception {
+        try (var server = new SeataFixture(Map.of());
+                var manager = RawClient.registered(server.port(), "shop", "");
+                var leaving = RawClient.registered(server.port(), "shop", "reserve,other")) {
+            String xid = rollBackOneBranch(manager, leaving);
+            assertThat(leaving.receive().message()).isInstanceOf(BranchRollbackRequest.class);
+
+            var request = new ResourceUnregistration();
+            request.setResourceIds("reserve");
+            ResourceUnregistration.Response response = leaving.call(request);
+
+            assertThat(response.getTypeCode()).isEqualTo((short) 106);
+            assertThat(response.isIdentified()).isTrue();
+            try (var staying = RawClient.registered(server.port(), "shop", "reserve")) {
+                assertThat(staying.receive().message()).isInstanceOf(BranchRollbackRequest.class);
+            }
+            var status = new GlobalStatusRequest();
+            status.setXid(xid);
+            assertThat((Object) leaving.call(status)).as("its next frame").isInstanceOf(GlobalStatusResponse.class);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.althing.protocol.seata.connection;
 
+import java.util.Objects;
+import io.althing.protocol.seata.wire.ResourceUnregistration;
 import io.althing.feature.transactions.state.model.BranchCall;
 import io.althing.node.metrics.LogThrottle;
 import io.althing.node.transport.Channels;
@@ -55,6 +57,10 @@ public final class ClientConnectionHandler extends SimpleChannelInboundHandler<F
     /// The estimated memory of a resource, not counting its name.
     private static final int RESOURCE_BYTES = 192;
 
+    /// The release of Seata that a member reports. Clients choose their requests by it, so it must not
+    /// be later than the requests that are served. From this release on, they unregister resources.
+    private static final String RELEASE = "2.6.0";
+
     private final SeataEnvironment environment;
     private final ClientConnection client;
     private final Channel channel;
@@ -93,6 +99,7 @@ public final class ClientConnectionHandler extends SimpleChannelInboundHandler<F
                     write(new Frame(Frame.Type.HEARTBEAT_RESPONSE, frame.id(), null));
                 }
             }
+            case ResourceUnregistration request -> unregister(frame.id(), request);
             case AbstractIdentifyRequest registration -> register(frame.id(), registration);
             case AbstractBranchEndResponse response ->
                 environment.participants().responded(this, frame.id(), response);
@@ -104,7 +111,7 @@ public final class ClientConnectionHandler extends SimpleChannelInboundHandler<F
     private void register(int id, AbstractIdentifyRequest registration) {
         boolean isResource = registration instanceof RegisterRMRequest;
         AbstractIdentifyResponse response = isResource ? new RegisterRMResponse() : new RegisterTMResponse();
-        response.setVersion(registration.getVersion());
+        response.setVersion(RELEASE);
         String refusal = environment.authenticator().refusalOf(client, registration);
         response.setIdentified(refusal == null);
         if (response.isIdentified()) {
@@ -123,6 +130,22 @@ public final class ClientConnectionHandler extends SimpleChannelInboundHandler<F
                     client.address(),
                     registration.getApplicationId(),
                     refusal);
+        }
+        write(new Frame(Frame.Type.RESPONSE, id, response));
+    }
+
+    /// Stops calling this client for some of its resources. A call that it has already received for
+    /// one of them is repeated at another client.
+    private void unregister(int id, ResourceUnregistration request) {
+        String names = Objects.requireNonNullElse(request.getResourceIds(), "");
+        var response = new ResourceUnregistration.Response();
+        response.setVersion(RELEASE);
+        response.setIdentified(application != null && !names.isBlank());
+        for (String name : names.split(",", RESOURCES_MAX + 1)) {
+            if (resources.remove(name)) {
+                environment.participants().remove(this, name);
+                ScopeHandler.scopeOf(channel).memory().hold(-RESOURCE_BYTES - bytesOf(name));
+            }
         }
         write(new Frame(Frame.Type.RESPONSE, id, response));
     }

@@ -1,5 +1,6 @@
 package io.althing.protocol.seata.connection;
 
+import java.util.function.Predicate;
 import io.althing.feature.transactions.service.CallOutcomes;
 import io.althing.feature.transactions.service.ParticipantCaller;
 import io.althing.feature.transactions.service.TransactionAccess;
@@ -69,17 +70,28 @@ public final class Participants implements ParticipantCaller {
     }
 
     void remove(ClientConnectionHandler connection) {
-        for (String resource : byResource.keySet()) {
-            byResource.computeIfPresent(resource, (_, connections) -> {
-                connections.remove(connection);
-                return connections.isEmpty() ? null : connections;
-            });
-        }
-        for (Call call : calls.values()) {
-            if (call.connection().equals(connection)) {
-                call.outcome().complete(CallOutcomes.failed("the application has disconnected"));
-            }
-        }
+        byResource.keySet().forEach(resource -> forget(connection, resource));
+        failCalls(call -> call.connection().equals(connection), "the application has disconnected");
+    }
+
+    /// Records that the connection no longer serves a resource.
+    void remove(ClientConnectionHandler connection, String resource) {
+        forget(connection, resource);
+        failCalls(
+                call -> call.connection().equals(connection)
+                        && BranchTarget.of(call.due().call()).resource().equals(resource),
+                "the application has unregistered the resource");
+    }
+
+    private void forget(ClientConnectionHandler connection, String resource) {
+        byResource.computeIfPresent(resource, (_, connections) -> {
+            connections.remove(connection);
+            return connections.isEmpty() ? null : connections;
+        });
+    }
+
+    private void failCalls(Predicate<Call> isAffected, String reason) {
+        calls.values().stream().filter(isAffected).forEach(call -> call.outcome().complete(CallOutcomes.failed(reason)));
     }
 
     /// Asks one connected application of each database and user to delete the undo logs that are

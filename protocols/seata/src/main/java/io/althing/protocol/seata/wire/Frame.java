@@ -1,5 +1,8 @@
 package io.althing.protocol.seata.wire;
 
+import org.apache.seata.serializer.seata.MessageSeataCodec;
+import org.apache.seata.serializer.seata.MessageCodecFactory;
+import org.apache.seata.core.protocol.MessageType;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import org.apache.seata.core.protocol.AbstractMessage;
@@ -9,6 +12,10 @@ import org.jspecify.annotations.Nullable;
 /// A frame of version 1 of Seata's protocol. Its header has these fields, with their sizes in
 /// bytes: magic number (2), version (1), frame length (4), header length (2), type (1),
 /// serialization (1), compression (1) and id (4).
+///
+/// Version 2 has the same header and the same requests. A member reads frames of any later version
+/// as version 1, and responds in version 1, as Seata's own servers do. The client then switches to
+/// the version of the first response.
 ///
 /// @param id the id of the request, which the response repeats
 /// @param message the message, or null for a heartbeat
@@ -23,7 +30,7 @@ public record Frame(Type type, int id, @Nullable AbstractMessage message) {
 
     static final byte NO_COMPRESSION = 0;
 
-    private static final SeataSerializer SERIALIZER = new SeataSerializer(VERSION);
+    
 
     /// The type of a frame. The ordinal is the number on the wire, so the order must not change.
     public enum Type {
@@ -37,16 +44,28 @@ public record Frame(Type type, int id, @Nullable AbstractMessage message) {
     }
 
     public ByteBuf encode() {
-        byte[] body = message == null ? new byte[0] : SERIALIZER.serialize(message);
-        return Unpooled.buffer(HEAD_BYTES + body.length)
+        ByteBuf frame = Unpooled.buffer()
                 .writeShort(MAGIC)
                 .writeByte(VERSION)
-                .writeInt(HEAD_BYTES + body.length)
+                .writeInt(0)
                 .writeShort(HEAD_BYTES)
                 .writeByte(type.ordinal())
                 .writeByte(SERIALIZATION)
                 .writeByte(NO_COMPRESSION)
-                .writeInt(id)
-                .writeBytes(body);
+                .writeInt(id);
+        if (message != null) {
+            codec(message.getTypeCode()).encode(message, frame.writeShort(message.getTypeCode()));
+        }
+        return frame.setInt(LENGTH_OFFSET, frame.readableBytes());
+    }
+
+    /// Returns the codec for the fields of a type of message.
+    public static MessageSeataCodec codec(short type) {
+        short known = switch (type) {
+            case ResourceUnregistration.TYPE -> MessageType.TYPE_REG_RM;
+            case ResourceUnregistration.Response.TYPE -> MessageType.TYPE_REG_RM_RESULT;
+            default -> type;
+        };
+        return MessageCodecFactory.getMessageCodec(known, VERSION);
     }
 }

@@ -17,6 +17,7 @@ public final class MessageReader {
     public static final Set<Short> TYPES = Set.of(
             MessageType.TYPE_REG_CLT,
             MessageType.TYPE_REG_RM,
+            ResourceUnregistration.TYPE,
             MessageType.TYPE_GLOBAL_BEGIN,
             MessageType.TYPE_GLOBAL_COMMIT,
             MessageType.TYPE_GLOBAL_ROLLBACK,
@@ -52,14 +53,22 @@ public final class MessageReader {
 
     private static AbstractMessage readOne(short type, ByteBuffer in) {
         if (!TYPES.contains(type)) {
-            throw new CorruptedFrameException("messages of type " + type + " are not for a coordinator");
+            throw new CorruptedFrameException("messages of type " + type + " are not for a coordinator, or are newer than this version of Althing");
         }
         checkLengths(type, in.duplicate());
-        AbstractMessage message = type == MessageType.TYPE_REG_CLT
-                ? new ManagerRegistration("", "")
-                : MessageCodecFactory.getMessage(type);
-        MessageCodecFactory.getMessageCodec(type, Frame.VERSION).decode(message, in);
+        AbstractMessage message = emptyMessage(type);
+        Frame.codec(type).decode(message, in);
         return message;
+    }
+
+    /// Returns a message of the given type whose fields are not set yet.
+    public static AbstractMessage emptyMessage(short type) {
+        return switch (type) {
+            case MessageType.TYPE_REG_CLT -> new ManagerRegistration("", "");
+            case ResourceUnregistration.TYPE -> new ResourceUnregistration();
+            case ResourceUnregistration.Response.TYPE -> new ResourceUnregistration.Response();
+            default -> MessageCodecFactory.getMessage(type);
+        };
     }
 
     /// Checks that the strings of the message fit into its remaining bytes. Only the types listed

@@ -36,9 +36,9 @@ public final class SeataFrameDecoder extends ByteToMessageDecoder {
     }
 
     private static void check(ByteBuf in, int start, int length) {
-        if (in.getShort(start) != Frame.MAGIC || in.getByte(start + 2) != Frame.VERSION) {
+        if (in.getShort(start) != Frame.MAGIC || in.getByte(start + 2) < Frame.VERSION) {
             throw new CorruptedFrameException(
-                    "this is not version 1 of Seata's protocol: use a client from 0.8 on, with"
+                    "this is not Seata's protocol in version 1 or later: use a client from 0.8 on, with"
                             + " transport.protocol=seata");
         }
         if (length < Frame.HEAD_BYTES || length > FRAME_BYTES_MAX) {
