@@ -261,6 +261,28 @@ class ClassicFramesTest {
     }
 
     @Test
+    void aPullBeyondTheEndContinuesAtTheEnd() throws IOException {
+        sendTo("orders", "TAGS=first");
+        pull.putAll(Map.of("queueOffset", "5", "sysFlag", "4", "subscription", "*"));
+
+        RemotingFrame response = ask(RemotingRequest.PULL, pull, Bytes.EMPTY);
+
+        assertThat(response.code()).isEqualTo(RemotingResult.OFFSET_MOVED.code);
+        assertThat(response.fields()).containsEntry("nextBeginOffset", "1");
+    }
+
+    @Test
+    void aProducerCanSendDeadLettersFromTheThirdFeatureLevelOn() throws IOException {
+        giveUp("orders", physicalOffset(sendTo("orders", "UNIQ_KEY=id")));
+        assertThat(sendTo("%DLQ%mail", "TAGS=early").remark()).contains("feature level 3");
+
+        fixture.member.write(new Command.RaiseFeatureLevel(FeatureLevel.THIRD), _ -> {});
+        assertThat(sendTo("%DLQ%mail", "TAGS=hopeless").fields()).containsEntry("queueOffset", "1");
+        pull.put("queueOffset", "1");
+        assertThat(pullFrom("%DLQ%mail")).contains("TAGS=hopeless;");
+    }
+
+    @Test
     void aMessageThatIsSentBackTwiceNamesItsFirstTopicAndPosition() throws IOException {
         RemotingFrame sent = sendTo("orders", "UNIQ_KEY=id");
         giveUp("orders", physicalOffset(sent));

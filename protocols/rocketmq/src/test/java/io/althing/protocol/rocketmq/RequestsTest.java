@@ -231,7 +231,7 @@ class RequestsTest {
                         .setTopic(named("%DLQ%mail"))
                         .setEndpoints(ENDPOINTS)
                         .build());
-        assertThat(route.getMessageQueues(0).getPermission()).isEqualTo(Permission.READ);
+        assertThat(route.getMessageQueues(0).getPermission()).isEqualTo(Permission.READ_WRITE);
         var dead = pull(PullMessageRequest.newBuilder()
                         .setMessageQueue(QUEUE.toBuilder().setTopic(named("%DLQ%mail"))))
                 .get(1)

@@ -87,7 +87,7 @@ final class Dispatcher {
         this.group = group;
         this.reader = new MessagingReader(keys);
         this.subscription = subscription;
-        this.filter = MessageFilter.parse(subscription.filter(), keys.budget());
+        this.filter = MessageFilter.parse(subscription.filter(), keys.budget(), keys.featureLevel());
         this.generation = new Generation(topic.name(), group.name(), subscription.generation());
         this.replays = new Replays(keys, generation);
         this.next = new ArrayList<>(subscription.next());

@@ -29,13 +29,13 @@ record GroupFilters(Workspace keys) {
     StoredSubscription select(Take take, StoredSubscription subscription) {
         MessageFilter wanted;
         try {
-            wanted = MessageFilter.parse(take.filter(), keys.budget());
+            wanted = MessageFilter.parse(take.filter(), keys.budget(), keys.featureLevel());
         } catch (IllegalArgumentException e) {
             throw MessagingRefusal.BAD_FILTER.because("the filter cannot be used: " + e.getMessage());
         }
         var selected = subscription;
         if (!take.filter().equals(subscription.filter())) {
-            var current = MessageFilter.parse(subscription.filter(), keys.budget());
+            var current = MessageFilter.parse(subscription.filter(), keys.budget(), keys.featureLevel());
             if (!wanted.covers(current) && isInUse(take, subscription)) {
                 String filter = subscription.filter().isBlank() ? "*" : subscription.filter();
                 throw MessagingRefusal.OTHER_FILTER.because(

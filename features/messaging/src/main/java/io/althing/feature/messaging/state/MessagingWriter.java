@@ -127,7 +127,11 @@ final class MessagingWriter {
         return keys.nextRevision() * NUMBERS_MAX + numbers++;
     }
 
-    private static void check(Topic topic, TopicType type) {
+    private void check(Topic topic, TopicType type) {
+        if (ConsumerGroup.isDeadLetters(topic.name()) && keys.featureLevel() < FeatureLevel.THIRD) {
+            throw MessagingRefusal.WRONG_TYPE.because("clients can send to a topic of dead letters only from feature"
+                    + " level 3 on: finish the upgrade of the cluster");
+        }
         if (!topic.accepts(type)) {
             throw MessagingRefusal.WRONG_TYPE.because(
                     "the topic " + topic.name() + " does not accept messages of this type: see ctl topic list."
@@ -197,6 +201,13 @@ final class MessagingWriter {
     ///
     /// @param queue the queue that the sender has chosen; null if the cluster chooses
     List<Position> send(Topic topic, @Nullable Integer queue, List<Message> messages) {
+        if (ConsumerGroup.isDeadLetters(topic.name())) {
+            // Each dead letter must be a batch of its own, so that it can be discarded alone.
+            String group = ConsumerGroup.ofDeadLetters(topic.name());
+            return messages.stream()
+                    .map(each -> new Position(0, queues.addDeadLetter(group, each)))
+                    .toList();
+        }
         List<Position> positions;
         if (queue == null) {
             positions = queues.append(topic, messages);

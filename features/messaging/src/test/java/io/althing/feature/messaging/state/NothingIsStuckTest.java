@@ -101,13 +101,29 @@ final class NothingIsStuckTest {
     }
 
     @Test
-    void onlyTheClusterSendsDeadLetters() {
+    void aDeadLetterCannotBePartOfATransaction() {
+        messaging.raiseFeatureLevel();
         messaging.group(false, 1);
         messaging.publish("a");
         messaging.done(new MessagingOperation.GiveUp(TOPIC, GROUP, handles(messaging.take(1)), List.of()));
 
         var prepare = new MessagingOperation.Prepare("t1", ConsumerGroup.deadLetters(GROUP), message("a", ""), 6_000);
         assertThat(messaging.refusal(prepare)).isEqualTo(MessagingRefusal.WRONG_TYPE);
+    }
+
+    @Test
+    void deadLettersThatAClientHasSentTogetherAreDiscardedOneByOne() {
+        messaging.raiseFeatureLevel();
+        messaging.group(false, 1);
+        String topic = ConsumerGroup.deadLetters(GROUP);
+        messaging.done(new MessagingOperation.SaveTopic(Topic.of(topic, TopicType.ANY), true));
+        messaging.done(new MessagingOperation.Publish(topic, List.of(message("a", ""), message("b", "")), "", 0, 0));
+
+        messaging.done(new MessagingOperation.DiscardDeadLetters(GROUP, List.of(0L), 0));
+
+        assertThat(messaging.reader().messages(topic, 0, 0, 10, 1_000))
+                .extracting(each -> each.position().offset())
+                .containsExactly(1L);
     }
 
     @Test

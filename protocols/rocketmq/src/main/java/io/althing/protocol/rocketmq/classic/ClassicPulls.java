@@ -156,11 +156,12 @@ final class ClassicPulls {
         }
 
         /// Reads the next matching messages. If the messages at the requested offset were deleted,
-        /// continues with the oldest remaining message.
+        /// continues with the oldest remaining message. An offset beyond the end is corrected to the
+        /// end, as in RocketMQ.
         RemotingReply page(MessagingReader reader) {
             QueueState ends = ClassicCall.queue(reader, topic, queue);
             if (offset < 0 || offset > ends.nextOffset()) {
-                return reply(RemotingResult.OFFSET_MOVED, ends, ends.firstOffset());
+                return reply(RemotingResult.OFFSET_MOVED, ends, offset < 0 ? ends.firstOffset() : ends.nextOffset());
             }
             if (offset == ends.nextOffset() || !call.connection().channel.isActive()) {
                 return reply(RemotingResult.NOTHING_NEW, ends, offset);

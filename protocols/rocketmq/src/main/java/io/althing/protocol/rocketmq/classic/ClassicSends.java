@@ -81,8 +81,14 @@ final class ClassicSends {
     CompletableFuture<RemotingReply> send(ClassicCall given, RemotingRequest type) {
         boolean hasLongNames = type == RemotingRequest.SEND || type == RemotingRequest.REPLY;
         var request = hasLongNames ? given.request() : withLongNames(given.request());
+        String topic = AwaitedReplies.storedName(access, given.caller(), ClassicNames.topic(request));
+        if (ConsumerGroup.isDeadLetters(topic)) {
+            // The topic has one queue, but a producer that has not seen its route yet chooses one of the template's.
+            var fields = new HashMap<>(request.fields());
+            fields.put("queueId", "0");
+            request = request.withFields(fields);
+        }
         var call = new ClassicCall(request, given.caller(), given.connection());
-        String topic = AwaitedReplies.storedName(access, call.caller(), ClassicNames.topic(request));
         String group = ClassicNames.groupOfRetries(topic);
         var permission = group == null ? MessagingAccess.toSend(topic) : ClassicCall.toConsumeAs(group);
         if (!access.may(call.caller(), permission)) {
@@ -195,8 +201,9 @@ final class ClassicSends {
     /// topic or this member creates topics automatically.
     private CompletableFuture<List<Result>> write(ClassicCall call, String topic, MessagingOperation... operations) {
         boolean isOfReplies = AwaitedReplies.isTopic(topic);
-        if ((createsTopics || isOfReplies) && !ConsumerGroup.isDeadLetters(topic) && isMissing(call, topic)) {
-            int queues = Math.clamp(call.request().integer("defaultTopicQueueNums", 1), 1, Topic.QUEUES_MAX);
+        if ((createsTopics || isOfReplies) && isMissing(call, topic)) {
+            int queuesMax = ConsumerGroup.isDeadLetters(topic) ? 1 : Topic.QUEUES_MAX;
+            int queues = Math.clamp(call.request().integer("defaultTopicQueueNums", 1), 1, queuesMax);
             var save = new MessagingOperation.SaveTopic(
                     isOfReplies ? AwaitedReplies.settings(topic) : Topic.of(topic, TopicType.ANY, queues), true);
             try {

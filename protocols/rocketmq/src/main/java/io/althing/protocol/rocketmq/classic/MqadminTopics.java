@@ -162,7 +162,7 @@ record MqadminTopics(MessagingAccess access) {
                 "topicName", ClassicNames.ofTopic(topic.name()),
                 "readQueueNums", topic.queues(),
                 "writeQueueNums", topic.queues(),
-                "perm", NameServer.permissionOf(topic),
+                "perm", NameServer.READ_WRITE,
                 "attributes", Map.of("message.type", type));
     }
 

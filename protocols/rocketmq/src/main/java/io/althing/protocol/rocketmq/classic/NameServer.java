@@ -30,24 +30,22 @@ record NameServer(MessagingAccess access, boolean createsTopics, BrokerAddresses
             // A producer asks for the template topic before its own topic is created, and uses as many of its
             // queues as it wants.
             return (name.equals(ClassicNames.CLUSTER) ? onlyOwn : addresses.all(client))
-                    .thenApply(brokers -> route(brokers, Topic.QUEUES_MAX, READ_WRITE));
+                    .thenApply(brokers -> route(brokers, Topic.QUEUES_MAX));
         }
         // For retry and dead-letter topics, list only this member. A consumer must send its retries to the member
         // that it reads from, because only that member knows whether it consumes in order.
         boolean isOfConsumers = ConsumerGroup.isDeadLetters(name) || ClassicNames.groupOfRetries(name) != null;
         return access.read(call.caller(), ClassicCall.toSeeTopic(name), reader -> ClassicCall.topic(reader, name))
                 .thenCompose(topic -> (isOfConsumers ? onlyOwn : addresses.all(client))
-                        .thenApply(brokers -> route(brokers, topic.queues(), permissionOf(topic))));
+                        .thenApply(brokers -> route(brokers, topic.queues())));
     }
 
-    static int permissionOf(Topic topic) {
-        return ConsumerGroup.isDeadLetters(topic.name()) ? READ : READ_WRITE;
-    }
+    
 
     /// Builds the reply to a route request.
     ///
     /// @param addresses the addresses of the brokers; consumers use only the first
-    private static RemotingReply route(List<String> addresses, int queues, int permission) {
+    private static RemotingReply route(List<String> addresses, int queues) {
         var brokers = new ArrayList<Map<String, Object>>();
         var queuesOfBrokers = new ArrayList<Map<String, Object>>();
         for (int i = 0; i < addresses.size(); i++) {
@@ -59,7 +57,7 @@ record NameServer(MessagingAccess access, boolean createsTopics, BrokerAddresses
                     "brokerName", name,
                     "readQueueNums", queues,
                     "writeQueueNums", queues,
-                    "perm", i == 0 ? permission : WRITE,
+                    "perm", i == 0 ? READ_WRITE : WRITE,
                     "topicSysFlag", 0));
         }
         return RemotingReply.ofJson(

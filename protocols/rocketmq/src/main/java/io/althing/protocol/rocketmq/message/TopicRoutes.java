@@ -87,7 +87,7 @@ public record TopicRoutes(MessagingAccess access, boolean createsTopics) {
         return MessageQueue.newBuilder()
                 .setTopic(resource)
                 .setId(queue)
-                .setPermission(ConsumerGroup.isDeadLetters(topic.name()) ? Permission.READ : Permission.READ_WRITE)
+                .setPermission(Permission.READ_WRITE)
                 .setBroker(Broker.newBuilder().setName("althing").setId(0).setEndpoints(endpoints))
                 .addAllAcceptMessageTypes(types(topic.type()))
                 .build();

@@ -42,9 +42,7 @@ public final class ClassicNames {
     public static String ofTopic(String topic) {
         return ConsumerGroup.isDeadLetters(topic)
                 ? DEAD_LETTERS
-                        + topic.substring(
-                                0,
-                                topic.length() - ConsumerGroup.deadLetters("").length())
+                        + ConsumerGroup.ofDeadLetters(topic)
                 : topic;
     }
 

@@ -1,5 +1,6 @@
 package io.althing.feature.messaging.state.filter;
 
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.feature.messaging.state.model.Message;
 import io.althing.store.data.Limit;
 import io.althing.store.data.WorkBudget;
@@ -39,13 +40,16 @@ public final class MessageFilter implements Predicate<Message> {
     ///
     /// @throws IllegalArgumentException if the text is not valid; the message names the wrong part
     public static MessageFilter parse(String text) {
-        return parse(text, WorkBudget.NONE);
+        return parse(text, WorkBudget.NONE, FeatureLevel.NEWEST);
     }
 
     /// Parses a filter, and charges the budget for the parsing and for each later test of an SQL
-    /// condition. The time of a test is proportional to the length of the filter, so no message can
-    /// make a test too expensive.
-    public static MessageFilter parse(String text, WorkBudget budget) {
+    /// condition. The time of a test is proportional to the length of the filter and of the few texts
+    /// that it searches, so no message can make a test too expensive.
+    ///
+    /// @param featureLevel decides the syntax of conditions: level 3 has all of RocketMQ's literals,
+    ///     its comments, and its searches in texts
+    public static MessageFilter parse(String text, WorkBudget budget, int featureLevel) {
         if (text.length() > LENGTH_MAX) {
             throw new IllegalArgumentException(
                     "a filter has at most " + LENGTH_MAX + " characters, not " + text.length());
@@ -55,7 +59,7 @@ public final class MessageFilter implements Predicate<Message> {
             return new MessageFilter(_ -> true, new TreeSet<>());
         }
         if (text.startsWith(SQL)) {
-            var condition = SqlCondition.parse(text.substring(SQL.length()));
+            var condition = SqlCondition.parse(text.substring(SQL.length()), budget, featureLevel >= FeatureLevel.THIRD);
             return new MessageFilter(
                     message -> {
                         budget.step(text.length());

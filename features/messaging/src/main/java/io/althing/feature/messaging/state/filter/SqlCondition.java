@@ -1,5 +1,7 @@
 package io.althing.feature.messaging.state.filter;
 
+import java.util.function.Predicate;
+import io.althing.store.data.WorkBudget;
 import io.althing.feature.messaging.state.filter.SqlTokens.Token;
 import io.althing.feature.messaging.state.model.Message;
 import io.althing.store.data.Limit;
@@ -9,11 +11,18 @@ import java.util.Locale;
 
 /// Parses conditions in a subset of SQL 92, such as `price > 10 AND region = 'EU'`. It supports
 /// comparisons, `BETWEEN`, `IN` and `IS NULL`, combined with `AND`, `OR`, `NOT` and parentheses.
+/// Feature level 3 adds `CONTAINS`, `STARTSWITH` and `ENDSWITH`, and signs and parentheses in operands.
 final class SqlCondition {
     /// The maximum nesting depth. Each level is a recursive call on the thread that applies the
     /// log, whose stack must not overflow.
     @Limit(of = "nesting of an SQL filter", per = Limit.Per.REQUEST)
     private static final int DEPTH_MAX = 50;
+
+    /// Each search reads a whole property, so their number bounds the time for one message.
+    @Limit(of = "uses of CONTAINS in an SQL filter", per = Limit.Per.REQUEST)
+    private static final int SEARCHES_MAX = 16;
+
+    private static final List<String> SEARCHES = List.of("CONTAINS", "STARTSWITH", "ENDSWITH");
 
     private static final List<String> KEYWORDS =
             List.of("AND", "OR", "NOT", "BETWEEN", "IN", "IS", "NULL", "TRUE", "FALSE");
@@ -28,17 +37,24 @@ final class SqlCondition {
     }
 
     private final SqlTokens tokens;
+    private final WorkBudget budget;
+    private final boolean isExtended;
     private int depth;
+    private int searches;
 
-    private SqlCondition(SqlTokens tokens) {
-        this.tokens = tokens;
+    private SqlCondition(String text, WorkBudget budget, boolean isExtended) {
+        this.tokens = new SqlTokens(text, isExtended);
+        this.budget = budget;
+        this.isExtended = isExtended;
     }
 
     /// Parses a condition.
     ///
+    /// @param budget is charged when the condition searches in a property
+    /// @param isExtended whether the syntax of feature level 3 is allowed
     /// @throws IllegalArgumentException if the text is not valid; the message names the wrong part
-    static Condition parse(String text) {
-        var parser = new SqlCondition(new SqlTokens(text));
+    static Condition parse(String text, WorkBudget budget, boolean isExtended) {
+        var parser = new SqlCondition(text, budget, isExtended);
         var condition = parser.parseOr();
         if (parser.tokens.peek().kind() != SqlTokens.Kind.END) {
             throw new IllegalArgumentException("the condition needs AND or OR before " + parser.tokens.peek());
@@ -81,14 +97,18 @@ final class SqlCondition {
                 };
     }
 
-    private Condition parseNot() {
+    private void descend() {
         if (++depth > DEPTH_MAX) {
             throw new IllegalArgumentException("the condition has more than " + DEPTH_MAX + " levels");
         }
+    }
+
+    private Condition parseNot() {
+        descend();
         Condition condition;
         if (tokens.skip("NOT")) {
             condition = not(parseNot());
-        } else if (tokens.skip("(")) {
+        } else if (!(isExtended && tokens.isAtEnclosedOperand()) && tokens.skip("(")) {
             condition = parseOr();
             tokens.expect(")");
         } else {
@@ -109,7 +129,11 @@ final class SqlCondition {
             tokens.expect("NULL");
             return message -> Truth.of((left.of(message) == null) != isNot);
         }
-        if (tokens.skip("NOT")) {
+        boolean isNegated = tokens.skip("NOT");
+        if (isExtended && SEARCHES.stream().anyMatch(tokens.peek()::is)) {
+            return search(left, isNegated);
+        }
+        if (isNegated) {
             return not(range(left));
         }
         if (tokens.peek().is("BETWEEN") || tokens.peek().is("IN")) {
@@ -127,6 +151,34 @@ final class SqlCondition {
             case ">" -> ordered(left, operand(), sign, order -> order > 0);
             case ">=" -> ordered(left, operand(), sign, order -> order >= 0);
             default -> throw new IllegalArgumentException("the condition needs a comparison, not " + sign);
+        };
+    }
+
+    /// Parses the search that follows an operand. As in RocketMQ, both the search and its negation are
+    /// false if the property is missing or the wanted text is empty.
+    private Condition search(SqlOperand left, boolean isNegated) {
+        var sign = tokens.take();
+        var wanted = tokens.take();
+        if (wanted.kind() != SqlTokens.Kind.TEXT) {
+            throw new IllegalArgumentException(sign + " needs a text in quotes, not " + wanted);
+        }
+        if (wanted.text().isEmpty()) {
+            return _ -> Truth.FALSE;
+        }
+        Predicate<String> isFound = sign.is("CONTAINS")
+                ? containing(wanted.text())
+                : value -> sign.is("STARTSWITH") ? value.startsWith(wanted.text()) : value.endsWith(wanted.text());
+        return message -> Truth.of(left.of(message) instanceof String value && isFound.test(value) != isNegated);
+    }
+
+    private Predicate<String> containing(String wanted) {
+        if (++searches > SEARCHES_MAX) {
+            throw new IllegalArgumentException("a condition can use CONTAINS at most " + SEARCHES_MAX + " times");
+        }
+        var search = new TextSearch(wanted);
+        return value -> {
+            budget.step(value.length());
+            return search.isFoundIn(value);
         };
     }
 
@@ -163,19 +215,36 @@ final class SqlCondition {
     }
 
     private SqlOperand operand() {
+        var first = tokens.peek();
+        if (!isExtended || !(first.is("(") || first.is("-") || first.is("+"))) {
+            return plainOperand();
+        }
+        descend();
+        tokens.take();
+        var inner = operand();
+        depth--;
+        if (first.is("(")) {
+            tokens.expect(")");
+        } else if (inner.kind() != SqlOperand.Kind.NUMBER) {
+            throw new IllegalArgumentException(first + " needs a number, not \"" + inner.text() + "\"");
+        }
+        return first.is("-") ? inner.negated() : inner;
+    }
+
+    private SqlOperand plainOperand() {
         var token = tokens.take();
         return switch (token.kind()) {
-            case TEXT -> new SqlOperand(SqlOperand.Kind.TEXT, token.text());
-            case NUMBER -> new SqlOperand(SqlOperand.Kind.NUMBER, token.text());
+            case TEXT -> new SqlOperand(SqlOperand.Kind.TEXT, token.text(), isExtended);
+            case NUMBER -> new SqlOperand(SqlOperand.Kind.NUMBER, token.text().replaceFirst("[Ll]$", ""), isExtended);
             case WORD -> {
                 String upper = token.text().toUpperCase(Locale.ROOT);
                 if (upper.equals("TRUE") || upper.equals("FALSE")) {
-                    yield new SqlOperand(SqlOperand.Kind.BOOLEAN, upper);
+                    yield new SqlOperand(SqlOperand.Kind.BOOLEAN, upper, isExtended);
                 }
                 if (KEYWORDS.contains(upper)) {
                     throw expected(token);
                 }
-                yield new SqlOperand(SqlOperand.Kind.PROPERTY, token.text());
+                yield new SqlOperand(SqlOperand.Kind.PROPERTY, token.text(), isExtended);
             }
             case SIGN, END -> throw expected(token);
         };

@@ -41,13 +41,21 @@ final class SqlTokens {
             + "|(?<number>[+-]?[0-9]+(?:\\.[0-9]+)?)"
             + "|(?<sign><>|!=|<=|>=|[=<>(),])");
 
+    /// Adds exponents, fractions without digits on one side, the suffix of a `long`, and signs that
+    /// stand alone.
+    private static final Pattern EXTENDED_TOKEN = Pattern.compile("(?<word>[A-Za-z_$][A-Za-z0-9_$.-]*)"
+            + "|(?<text>'[^']*+(?:''[^']*+)*+')"
+            + "|(?<number>[+-]?(?:[0-9]++[Ll]|(?:[0-9]++(?:\\.[0-9]*+)?|\\.[0-9]++)(?:[Ee][+-]?[0-9]++)?))"
+            + "|(?<sign><>|!=|<=|>=|[=<>(),+-])");
+
     private final List<Token> all = new ArrayList<>();
     private int next;
 
+    /// @param isExtended whether the syntax of feature level 3 is allowed
     /// @throws IllegalArgumentException if the condition contains a character that starts no valid
     ///     token
-    SqlTokens(String condition) {
-        Matcher matcher = TOKEN.matcher(condition);
+    SqlTokens(String condition, boolean isExtended) {
+        Matcher matcher = (isExtended ? EXTENDED_TOKEN : TOKEN).matcher(condition);
         int at = 0;
         while (true) {
             while (at < condition.length() && Character.isWhitespace(condition.charAt(at))) {
@@ -55,6 +63,10 @@ final class SqlTokens {
             }
             if (at == condition.length()) {
                 break;
+            }
+            if (isExtended && (condition.startsWith("--", at) || condition.startsWith("/*", at))) {
+                at = afterComment(condition, at);
+                continue;
             }
             if (!matcher.find(at) || matcher.start() != at) {
                 throw new IllegalArgumentException(
@@ -64,6 +76,21 @@ final class SqlTokens {
             at = matcher.end();
         }
         all.add(new Token(Kind.END, "", condition.length() + 1));
+    }
+
+    private static int afterComment(String condition, int start) {
+        if (condition.startsWith("--", start)) {
+            int end = start;
+            while (end < condition.length() && condition.charAt(end) != '\n' && condition.charAt(end) != '\r') {
+                end++;
+            }
+            return end;
+        }
+        int end = condition.indexOf("*/", start + 2);
+        if (end < 0) {
+            throw new IllegalArgumentException("the comment at position " + (start + 1) + " has no end");
+        }
+        return end + 2;
     }
 
     private static Token token(Matcher matcher) {
@@ -79,6 +106,20 @@ final class SqlTokens {
 
     Token peek() {
         return all.get(next);
+    }
+
+    /// Returns whether an operand in parentheses follows, as in `(price) > 5`, and not a condition.
+    boolean isAtEnclosedOperand() {
+        int at = next;
+        int open = 0;
+        for (; all.get(at).is("(") || all.get(at).is("-") || all.get(at).is("+"); at++) {
+            open += all.get(at).is("(") ? 1 : 0;
+        }
+        int end = at + open;
+        return end < all.size()
+                && !all.get(at).is("TRUE")
+                && !all.get(at).is("FALSE")
+                && all.subList(at + 1, end + 1).stream().allMatch(each -> each.is(")"));
     }
 
     Token take() {

@@ -57,8 +57,13 @@ public record ConsumerGroup(String name, boolean isOrdered, int maxAttempts, lon
         return group + DEAD_LETTERS;
     }
 
-    /// Returns whether a topic is a dead-letter topic. Only the cluster itself sends messages to
-    /// such a topic.
+    /// Returns the group that a dead-letter topic belongs to.
+    public static String ofDeadLetters(String topic) {
+        return topic.substring(0, topic.length() - DEAD_LETTERS.length());
+    }
+
+    /// Returns whether a topic is a dead-letter topic. Below feature level 3, only the cluster itself
+    /// sends messages to such a topic.
     public static boolean isDeadLetters(String topic) {
         return topic.endsWith(DEAD_LETTERS);
     }

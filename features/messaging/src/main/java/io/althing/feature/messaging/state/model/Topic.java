@@ -67,7 +67,8 @@ public record Topic(
 
     /// Returns whether clients may send messages of this type to the topic.
     public boolean accepts(TopicType ofMessage) {
-        return !ConsumerGroup.isDeadLetters(name) && (type == TopicType.ANY || type == ofMessage);
+        boolean isTransactionalDeadLetter = ofMessage == TopicType.TRANSACTIONAL && ConsumerGroup.isDeadLetters(name);
+        return !isTransactionalDeadLetter && (type == TopicType.ANY || type == ofMessage);
     }
 
     public boolean hasQuota() {

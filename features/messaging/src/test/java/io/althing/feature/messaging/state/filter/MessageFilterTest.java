@@ -1,5 +1,7 @@
 package io.althing.feature.messaging.state.filter;
 
+import io.althing.store.data.WorkBudget;
+import io.althing.store.cluster.FeatureLevel;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -99,6 +101,35 @@ class MessageFilterTest {
         assertThatThrownBy(() -> MessageFilter.parse("sql:" + condition))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(message);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "name CONTAINS 'Nei' AND name NOT CONTAINS 'lll' AND 'aaab' contains 'aab'",
+                "name STARTSWITH 'O' AND name NOT ENDSWITH 'O'",
+                "price = 1.25E1 AND price > .5 AND price < 13. AND price < 13L",
+                "((price) > - (-12)) /* a comment */ AND TRUE -- another",
+            })
+    void theThirdFeatureLevelAddsTheRestOfRocketMqsSyntax(String condition) {
+        assertThat(selects("sql:" + condition)).isTrue();
+        assertThatThrownBy(() -> MessageFilter.parse("sql:" + condition, WorkBudget.NONE, FeatureLevel.SECOND))
+                .isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void aTextThatIsNotTrueCountsAsFalseFromTheThirdFeatureLevelOn() {
+        assertThat(selects("sql:region = FALSE")).isTrue();
+        assertThat(MessageFilter.parse("sql:region = FALSE", WorkBudget.NONE, FeatureLevel.SECOND).test(MESSAGE))
+                .isFalse();
+    }
+
+    @Test
+    void searchesAndSignsAreLimited() {
+        assertThatThrownBy(() -> selects("sql:" + "name CONTAINS 'x' OR ".repeat(17) + "TRUE"))
+                .hasMessageContaining("at most 16 times");
+        assertThatThrownBy(() -> selects("sql:price = " + "- ".repeat(1_000) + "1"))
+                .hasMessageContaining("more than 50 levels");
     }
 
     @Test
