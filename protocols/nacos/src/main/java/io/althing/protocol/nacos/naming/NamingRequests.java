@@ -179,17 +179,16 @@ public final class NamingRequests implements AutoCloseable {
         if (!request.isSubscribe()) {
             remove.run();
         }
-        return reader.instances(call.caller(), call.connection().route(), service, clusters, false)
-                .thenApply(instances -> {
-                    if (request.isSubscribe()) {
-                        subscriptions.add(
-                                call,
-                                key,
-                                service.registryName() + clusters,
-                                () -> reader.follow(call, service, clusters, context.watchExecutor(), remove));
-                    }
-                    return new SubscribeServiceResponse(ResponseCode.SUCCESS.getCode(), "success", instances);
-                });
+        return reader.snapshot(call.caller(), call.connection().route(), service, clusters).thenApply(snapshot -> {
+            if (request.isSubscribe()) {
+                subscriptions.add(
+                        call,
+                        key,
+                        service.registryName() + clusters,
+                        () -> reader.follow(call, service, clusters, snapshot, context.watchExecutor(), remove));
+            }
+            return new SubscribeServiceResponse(ResponseCode.SUCCESS.getCode(), "success", snapshot.instances());
+        });
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.althing.protocol.nacos.naming;
 
+import org.jspecify.annotations.Nullable;
+import java.util.concurrent.atomic.AtomicReference;
 import com.alibaba.nacos.api.naming.pojo.Instance;
 import com.alibaba.nacos.api.naming.pojo.ServiceInfo;
 import com.alibaba.nacos.api.naming.remote.request.NotifySubscriberRequest;
@@ -66,17 +68,32 @@ final class ServiceReader {
         return latest(caller, permission(service), registry -> read(registry, route, service, clusters, isHealthyOnly));
     }
 
+    /// The enabled instances of a service at a revision.
+    record Snapshot(ServiceInfo instances, long revision) {}
+
+    CompletableFuture<Snapshot> snapshot(Caller caller, ClientRoute route, ServiceId service, String clusters) {
+        return latest(
+                caller,
+                permission(service),
+                registry -> new Snapshot(read(registry, route, service, clusters, false), registry.revision()));
+    }
+
     /// Pushes the instances of a service to the client now and whenever they change. The first push
     /// is needed because a client that subscribes again on a new connection ignores the response.
+    /// Unless the service has changed, that push repeats the response with its timestamp: it can
+    /// arrive first, and a client logs "out of date data received" for an older response.
     ///
+    /// @param responded what the response to the subscription contains
     /// @param onEnd runs if the caller loses the permission, or the member stops
-    Subscription follow(Call<?> call, ServiceId service, String clusters, Executor executor, Runnable onEnd) {
+    Subscription follow(Call<?> call, ServiceId service, String clusters, Snapshot responded, Executor executor, Runnable onEnd) {
         access.requireWatch(call.caller());
         // The callbacks must not refer to the call, because no pool counts its request after the response.
         Connection connection = call.connection();
+        var unchanged = new AtomicReference<@Nullable ServiceInfo>(responded.instances);
         var notifier = new ChangeNotifier(connection, executor, () -> {
-            ServiceInfo info =
-                    access.readNow(keys -> read(new RegistryView(keys), connection.route(), service, clusters, false));
+            ServiceInfo info = unchanged.getAndSet(null) instanceof ServiceInfo first
+                    ? first
+                    : access.readNow(keys -> read(new RegistryView(keys), connection.route(), service, clusters, false));
             var request = NotifySubscriberRequest.buildNotifySubscriberRequest(info);
             request.setNamespace(service.namespace());
             request.setGroupName(service.group());
@@ -88,8 +105,11 @@ final class ServiceReader {
                 call.caller(),
                 permission(service),
                 InstanceChange.range(service.registryName()),
-                revision.getAsLong() + 1,
-                ChangeFeed.waking(notifier::changed, revision),
+                responded.revision + 1,
+                ChangeFeed.waking(() -> {
+                    unchanged.set(null);
+                    notifier.changed();
+                }, revision),
                 error -> {
                     onEnd.run();
                     if (error.kind() == ErrorKind.UNAUTHENTICATED) {

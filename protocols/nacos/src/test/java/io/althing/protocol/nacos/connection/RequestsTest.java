@@ -1,5 +1,12 @@
 package io.althing.protocol.nacos.connection;
 
+import java.util.concurrent.atomic.AtomicLong;
+import java.time.Instant;
+import io.grpc.stub.StreamObserver;
+import io.althing.protocol.nacos.wire.Payload;
+import io.althing.protocol.nacos.wire.Messages;
+import com.alibaba.nacos.api.naming.remote.response.SubscribeServiceResponse;
+import com.alibaba.nacos.api.naming.remote.request.NotifySubscriberRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Named.named;
@@ -196,6 +203,33 @@ class RequestsTest {
         while (configRequests.listenerCount() > 0) {
             assertThat(System.nanoTime()).isLessThan(end);
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
+        }
+    }
+
+    /// The push can arrive first. A client then logs "out of date data received" for an older response.
+    @Test
+    void theResponseToASubscriptionIsNotOlderThanItsFirstPush() throws Exception {
+        var pushed = new CompletableFuture<Payload>();
+        connection.open(new Connection.Description("", Map.of()), new StreamObserver<>() {
+            @Override
+            public void onNext(Payload push) {
+                pushed.complete(push);
+            }
+
+            @Override
+            public void onError(Throwable cause) {}
+
+            @Override
+            public void onCompleted() {}
+        });
+        var millis = new AtomicLong();
+        try (var ticking = new NamingRequests(context, () -> Instant.ofEpochMilli(millis.incrementAndGet()))) {
+            var response = (SubscribeServiceResponse)
+                    send(ticking.handlers(), ROOT, new SubscribeServiceRequest("", "", "web", "", true));
+
+            var push = Messages.read(await(pushed), NotifySubscriberRequest.class);
+            assertThat(push.getServiceInfo().getLastRefTime())
+                    .isEqualTo(response.getServiceInfo().getLastRefTime());
         }
     }
 
