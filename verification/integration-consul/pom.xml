@@ -40,6 +40,20 @@
       <artifactId>gson</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- The harness for comparisons with the original system. -->
+    <dependency>
+      <groupId>io.althing</groupId>
+      <artifactId>althing-platform</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- Clients of Consul. -->
     <dependency>
       <groupId>org.kiwiproject</groupId>

@@ -1,5 +1,9 @@
 package io.althing.compatibility.consul;
 
+import java.util.Locale;
+import java.net.URLDecoder;
+import io.althing.testkit.peer.NewerClients;
+import io.althing.platform.differential.ListedDifferences;
 import static io.althing.compatibility.consul.SecuredServer.MANAGEMENT;
 import static io.althing.compatibility.consul.SecuredServer.field;
 import static io.althing.compatibility.consul.SecuredServer.policy;
@@ -81,7 +85,11 @@ class ConsulDifferentialTest {
 
     @AfterEach
     void nothingDiffers() {
-        assertThat(String.join("\n", differences)).isEmpty();
+        var listed = ListedDifferences.read(getClass(), "intended-differences.txt");
+        List<String> unlisted = differences.stream().filter(each -> !listed.allows(each)).toList();
+        System.out.print(listed);
+        unlisted.forEach(each -> System.out.println("Unlisted: " + each));
+        assertThat(String.join("\n", unlisted)).isEmpty();
     }
 
     private HttpResponse<String> send(SecuredServer server, String token, String request) {
@@ -102,9 +110,12 @@ class ConsulDifferentialTest {
     }
 
     /// Consul 1.7 responds with 500 to many mistakes for which later versions have 400 or 404.
-    private void compare(String token, String request) {
-        var expected = send(consul, token, request);
-        var actual = send(member, token, request);
+    ///
+    /// @return whether both have succeeded
+    private boolean compare(String token, String sent) {
+        var expected = send(consul, token, sent);
+        var actual = send(member, token, sent);
+        String request = sent.contains("?filter=") ? URLDecoder.decode(sent, StandardCharsets.UTF_8) : sent;
         if (expected.statusCode() != actual.statusCode()
                 && !(expected.statusCode() == 500 && Set.of(400, 404).contains(actual.statusCode()))) {
             differences.add("%s: %d %s, not %d %s"
@@ -112,6 +123,7 @@ class ConsulDifferentialTest {
         } else if (expected.statusCode() == 200) {
             compare(request + " ", parsed(expected), parsed(actual));
         }
+        return expected.statusCode() == 200 && actual.statusCode() == 200;
     }
 
     private static JsonElement parsed(HttpResponse<String> response) {
@@ -149,13 +161,19 @@ class ConsulDifferentialTest {
             for (String line : new String(in.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
                     .toList()) {
-                if (line.startsWith("DNS ")) {
-                    String expected = lookUp(consul, line.split(" ", 3));
-                    compare(line, new JsonPrimitive(expected), new JsonPrimitive(lookUp(member, line.split(" ", 3))));
-                } else if (!line.isBlank() && !line.startsWith("#")) {
-                    compare(MANAGEMENT, line);
+                if (!line.isBlank() && !line.startsWith("#")) {
+                    compareLine(line);
                 }
             }
+        }
+    }
+
+    private void compareLine(String line) throws IOException {
+        if (line.startsWith("DNS ")) {
+            String expected = lookUp(consul, line.split(" ", 3));
+            compare(line, new JsonPrimitive(expected), new JsonPrimitive(lookUp(member, line.split(" ", 3))));
+        } else {
+            compare(MANAGEMENT, line);
         }
     }
 
@@ -168,7 +186,7 @@ class ConsulDifferentialTest {
                 + Stream.of(Section.ANSWER, Section.ADDITIONAL)
                         .map(section -> response.getSection(section).stream()
                                 .filter(each -> each.getType() != Type.OPT)
-                                .map(Record::toString)
+                                .map(each -> each.getType() == Type.TXT ? each.getName().toString().toLowerCase(Locale.ROOT) + " TXT " + each.rdataToString() : each.toString().toLowerCase(Locale.ROOT))
                                 .distinct()
                                 .sorted()
                                 .toList())
@@ -178,6 +196,47 @@ class ConsulDifferentialTest {
     @Test
     void catalogHealthSessionsQueriesAclsAndDns() throws IOException {
         script("differential-requests.txt");
+    }
+
+    @Test
+    void consulTreatsNewerClientsAsRecorded() throws IOException {
+        NewerClients.check("consul", consul.http());
+        NewerClients.check("dns", consul.dns());
+    }
+
+    @Test
+    void filtersAndNamesSelectTheSameInstances() throws IOException {
+        var requests = new ConsulRequests(new Random(3));
+        // DNS has no token, so the anonymous token must be allowed to read.
+        compare(MANAGEMENT, policy("anyone", "service_prefix '' { policy = 'read' } node_prefix '' { policy = 'read' }"));
+        compare(MANAGEMENT, "PUT acl/token/" + new UUID(0, 2) + " {'Policies':[{'Name':'anyone'}]}");
+        ConsulRequests.instances().forEach(each -> compare(MANAGEMENT, each));
+        for (int i = 0; i < 100 * EFFORT * EFFORT; i++) {
+            compareLine(requests.filter());
+            compareLine(requests.question());
+        }
+        for (String node : List.of("f0", "f1", "f2", "dotted.f3")) {
+            compare(MANAGEMENT, "PUT catalog/deregister {'Node':'" + node + "'}");
+        }
+        if (EFFORT > 1) {
+            assertThat(requests.grammar.neverDrawn()).allMatch(each -> each.matches("(duration|amount|unit|sign) = .*"));
+        }
+    }
+
+    @Test
+    void boundariesOfFieldsHaveTheSameEffect() {
+        var requests = new ConsulRequests(new Random(4));
+        for (int i = 0; i < 40 * EFFORT * EFFORT; i++) {
+            List<String> steps = requests.write();
+            int before = differences.size();
+            if (compare(MANAGEMENT, steps.getFirst())) {
+                steps.stream().skip(1).forEach(each -> compare(MANAGEMENT, each));
+                differences.subList(before, differences.size()).replaceAll(each -> each + " after " + steps.getFirst());
+            } else {
+                // One server may have accepted the write.
+                Stream.of(consul, member).forEach(server -> send(server, MANAGEMENT, steps.getLast()));
+            }
+        }
     }
 
     @Test

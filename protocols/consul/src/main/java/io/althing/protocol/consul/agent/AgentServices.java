@@ -113,7 +113,7 @@ final class AgentServices {
 
     private static void register(ApiCall call) {
         JsonFields fields = BodySchema.AGENT_SERVICE.read(call);
-        Instance instance = ServiceJson.parse(fields, call.agentNode(), "Name");
+        Instance instance = ServiceJson.withDefaultAddresses(ServiceJson.parse(fields, call.agentNode(), "Name"));
         List<Check> checks = checks(fields, instance.id(), call.otherAgent());
         boolean isReplacingChecks = isOn(call, "replace-existing-checks");
         RegistryChanges.read(call, changes -> {

@@ -84,54 +84,46 @@ final class ExpressionParser {
 
     private Expression parseComparison() {
         Token first = take("a field or a value");
+        boolean isNegated = skip("not");
         if (skip("in")) {
-            return test(selector(take("a field")), first.text(), FilterOperator::contains);
+            return test(selector(take("a field")), isNegated, (value, _) -> FilterOperator.contains(value, first.text()));
         }
-        if (skip("not")) {
-            if (skip("in")) {
-                return not(test(selector(take("a field")), first.text(), FilterOperator::contains));
-            }
-            Selector selector = selector(first);
-            return not(skip("contains") ? test(selector, value(), FilterOperator::contains) : matches(selector));
-        }
+        // An index in brackets can stand between the first word and "not".
         Selector selector = selector(first);
+        if (isNegated || skip("not")) {
+            return parseSearch(selector, true);
+        }
         if (skip("is")) {
-            boolean isNegated = skip("not");
+            boolean isNot = skip("not");
             expect("empty");
-            return isNegated
-                    ? (object, steps) -> !FilterOperator.isEmpty(select(selector, object, steps))
-                    : (object, steps) -> FilterOperator.isEmpty(select(selector, object, steps));
+            return test(selector, !isNot, (value, _) -> !FilterOperator.isEmpty(value));
         }
-        if (skip("==")) {
-            return test(selector, value(), FilterOperator::equal);
+        boolean isUnequal = skip("!=");
+        if (isUnequal || skip("==")) {
+            String expected = value();
+            return test(selector, isUnequal, (value, _) -> FilterOperator.equal(value, expected));
         }
-        if (skip("!=")) {
-            return not(test(selector, value(), FilterOperator::equal));
-        }
-        return skip("contains") ? test(selector, value(), FilterOperator::contains) : matches(selector);
+        return parseSearch(selector, false);
     }
 
-    private Expression matches(Selector selector) {
+    private Expression parseSearch(Selector selector, boolean isNegated) {
+        if (skip("contains")) {
+            String expected = value();
+            return test(selector, isNegated, (value, _) -> FilterOperator.contains(value, expected));
+        }
         expect("matches");
         Regex pattern = Regex.compile(value(), compilation);
-        return (object, steps) -> FilterOperator.matches(select(selector, object, steps), pattern, steps);
+        return test(selector, isNegated, (value, steps) -> FilterOperator.matches(value, pattern, steps));
     }
 
-    private static Expression test(Selector selector, String value, BiPredicate<JsonNode, String> comparison) {
-        return (object, steps) -> comparison.test(select(selector, object, steps), value);
-    }
-
-    /// Returns the selected field of an object, and charges the cost of comparing it to the step
-    /// limit.
-    private static JsonNode select(Selector selector, JsonNode object, Steps steps) {
-        JsonNode value = selector.of(object);
-        steps.charge(COMPARISON_STEPS * (value instanceof ArrayNode list ? 1L + list.size() : 1)
-                + value.asText("").length());
-        return value;
-    }
-
-    private static Expression not(Expression negated) {
-        return (object, steps) -> !negated.test(object, steps);
+    /// Returns a comparison that charges its cost to the step limit. As in Consul, a negation applies
+    /// to each element of a list, and a key that a map lacks passes only negated comparisons.
+    private static Expression test(Selector selector, boolean isNegated, Expression comparison) {
+        return (object, steps) -> selector.anyMatch(object, value -> {
+            steps.charge(COMPARISON_STEPS * (value instanceof ArrayNode list ? 1L + list.size() : 1)
+                    + value.asText("").length());
+            return (!value.isMissingNode() && comparison.test(value, steps)) != isNegated;
+        });
     }
 
     private String value() {

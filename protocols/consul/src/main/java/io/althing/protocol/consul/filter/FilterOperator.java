@@ -22,14 +22,23 @@ final class FilterOperator {
     /// `0` and `false`.
     static boolean equal(JsonNode value, String expected) {
         return switch (value) {
-            case NumericNode number -> number.decimalValue().compareTo(number(expected)) == 0;
+            case NumericNode number -> number.decimalValue().compareTo(number.decimalValue().scale() == 0 ? integer(expected) : number(expected)) == 0;
             case BooleanNode flag -> flag.asBoolean() == flag(expected);
             case TextNode text -> text.asText().equals(expected);
-            case NullNode _ -> expected.isEmpty() || expected.equals("false") || expected.equals("0");
+            case NullNode _ -> expected.matches("|0|false|False|FALSE|f|F");
             default ->
                 throw ApiException.badRequest("a list or an object cannot be compared with \"" + expected
                         + "\": use \"in\", \"contains\" or \"is empty\"");
         };
+    }
+
+    /// Parses an integer as Go does, where `0x50` and `0120` both mean 80.
+    private static BigDecimal integer(String text) {
+        try {
+            return BigDecimal.valueOf(Long.decode(text));
+        } catch (NumberFormatException _) {
+            throw ApiException.badRequest("an integer cannot be compared with \"" + text + "\"");
+        }
     }
 
     private static BigDecimal number(String text) {
@@ -56,7 +65,7 @@ final class FilterOperator {
             case ArrayNode list -> list.valueStream().anyMatch(element -> equal(element, expected));
             case ObjectNode fields -> fields.has(expected);
             case TextNode text -> text.asText().contains(expected);
-            case NullNode _ -> false;
+            case NullNode _ -> expected.isEmpty();
             default ->
                 throw ApiException.badRequest("\"in\" and \"contains\" cannot be applied to a number or a boolean");
         };

@@ -1,5 +1,8 @@
 package io.althing.protocol.consul.filter;
 
+import java.util.function.Predicate;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -34,24 +37,34 @@ record Selector(List<String> names) {
             "Namespace",
             "PeerName");
 
-    /// Returns the selected value, or JSON null if an optional field is missing.
+    /// Returns whether the selected value passes a test. If the path leads through a list, as
+    /// `Checks.Status` does, it is enough that the value in one element passes.
     ///
+    /// @param test gets JSON null for an optional field that is omitted, and a missing node for a key
+    ///     that a map does not have
     /// @throws ApiException if a field is missing that is not optional
-    JsonNode of(JsonNode object) {
-        JsonNode value = object;
-        boolean mayMiss = false;
-        for (String name : names) {
-            mayMiss |= OPTIONAL.contains(name);
-            if (!(value instanceof ObjectNode fields) || !fields.has(name)) {
-                if (mayMiss) {
-                    return NullNode.instance;
-                }
-                throw ApiException.badRequest("Selector \"" + this + "\" is not valid: there is no field " + name);
-            }
-            value = fields.get(name);
-            mayMiss |= MAPS.contains(name);
+    boolean anyMatch(JsonNode object, Predicate<JsonNode> test) {
+        return anyMatch(object, 0, false, test);
+    }
+
+    private boolean anyMatch(JsonNode value, int depth, boolean isInOptional, Predicate<JsonNode> test) {
+        if (depth == names.size()) {
+            return test.test(value);
         }
-        return value;
+        String name = names.get(depth);
+        if (value instanceof ArrayNode list && list.valueStream().allMatch(JsonNode::isObject)) {
+            return list.valueStream().anyMatch(each -> anyMatch(each, depth, isInOptional, test));
+        }
+        boolean mayMiss = isInOptional || OPTIONAL.contains(name);
+        if (value instanceof ObjectNode fields && fields.has(name)) {
+            return anyMatch(fields.get(name), depth + 1, mayMiss || MAPS.contains(name), test);
+        }
+        
+        if (!mayMiss) {
+            throw ApiException.badRequest("Selector \"" + this + "\" is not valid: there is no field " + name);
+        }
+        boolean isKeyOfMap = names.subList(Math.max(0, depth - 1), names.size() - 1).stream().anyMatch(MAPS::contains);
+        return test.test(isKeyOfMap ? MissingNode.getInstance() : NullNode.instance);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.althing.protocol.consul.filter;
 
+import java.util.regex.MatchResult;
 import io.althing.protocol.consul.http.ApiException;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +20,9 @@ record Token(Kind kind, String text) {
             + "\"(?<quoted>(?:[^\"\\\\]|\\\\.)*+)\"|`(?<raw>[^`]*+)`"
             + "|(?<symbol>==|!=|[()\\[\\]])"
             + "|(?<word>-?[\\w./:]++))");
+
+    private static final Pattern ESCAPE =
+            Pattern.compile("\\\\(?:([0-3][0-7]{2})|(x\\p{XDigit}{2}|u\\p{XDigit}{4}|U000\\p{XDigit}{5})|(.))");
 
     /// Splits an expression into tokens.
     ///
@@ -42,7 +46,7 @@ record Token(Kind kind, String text) {
     private static Token of(Matcher matcher) {
         String quoted = matcher.group("quoted");
         if (quoted != null) {
-            return new Token(Kind.QUOTED, quoted.replaceAll("\\\\(.)", "$1"));
+            return new Token(Kind.QUOTED, ESCAPE.matcher(quoted).replaceAll(Token::unescaped));
         }
         String raw = matcher.group("raw");
         if (raw != null) {
@@ -50,6 +54,23 @@ record Token(Kind kind, String text) {
         }
         String symbol = matcher.group("symbol");
         return symbol != null ? new Token(Kind.SYMBOL, symbol) : new Token(Kind.WORD, matcher.group("word"));
+    }
+
+    /// Returns the character that an escape of Go's strings stands for, quoted as a replacement.
+    private static String unescaped(MatchResult escape) {
+        int character;
+        if (escape.group(1) != null) {
+            character = Integer.parseInt(escape.group(1), 8);
+        } else if (escape.group(2) != null) {
+            character = Integer.parseInt(escape.group(2).substring(1), 16);
+        } else {
+            int index = "abfnrtv\\\"".indexOf(escape.group(3));
+            if (index < 0) {
+                throw refused(escape.group() + " is not an escape: double the backslash, or quote the text with `");
+            }
+            character = "\007\b\f\n\r\t\013\\\"".charAt(index);
+        }
+        return Matcher.quoteReplacement(Character.toString(character));
     }
 
     static ApiException refused(String reason) {

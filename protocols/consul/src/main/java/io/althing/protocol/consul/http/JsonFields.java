@@ -140,9 +140,11 @@ public final class JsonFields {
             return Duration.ZERO;
         }
         try {
-            return value.isTextual()
-                    ? GoDuration.parse(value.asText())
-                    : Duration.ofNanos(value.decimalValue().longValueExact());
+            if (!value.isTextual()) {
+                return Duration.ofNanos(value.decimalValue().longValueExact());
+            }
+            Duration unsigned = GoDuration.parse(value.asText().replaceFirst("^[+-]", ""));
+            return value.asText().startsWith("-") ? unsigned.negated() : unsigned;
         } catch (ArithmeticException | NumberFormatException _) {
             throw ApiException.badRequest("Request decode failed: " + place + name + ": invalid duration "
                     + JsonTrees.write(value) + ": write one such as \"10s\"");

@@ -1,5 +1,6 @@
 package io.althing.protocol.consul.json;
 
+import io.netty.util.NetUtil;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.registry.service.RegistrationRules;
@@ -114,6 +115,29 @@ public final class ServiceJson {
                 weights == null ? 1 : within("Weights.Passing", weights.number("Passing", 1)),
                 weights == null ? 1 : within("Weights.Warning", weights.number("Warning", 1)),
                 fields.flag("EnableTagOverride"));
+    }
+
+    /// Adds the tagged addresses that Consul's agent derives from an instance's IP address.
+    public static Instance withDefaultAddresses(Instance instance) {
+        boolean isIpv4 = NetUtil.isValidIpV4Address(instance.address());
+        if (!isIpv4 && !NetUtil.isValidIpV6Address(instance.address())) {
+            return instance;
+        }
+        var addresses = new TreeMap<>(instance.taggedAddresses());
+        for (String network : List.of("lan_ipv", "wan_ipv")) {
+            addresses.putIfAbsent(network + (isIpv4 ? 4 : 6), new TaggedAddress(instance.address(), instance.port()));
+        }
+        return new Instance(
+                instance.id(),
+                instance.service(),
+                instance.address(),
+                instance.port(),
+                instance.tags(),
+                instance.labels(),
+                addresses,
+                instance.passingWeight(),
+                instance.warningWeight(),
+                instance.isTagOverrideEnabled());
     }
 
     private static int within(String what, int number) {

@@ -67,6 +67,7 @@ final class TransactionCall {
         var registry = new RegistryView(store.keys(RegistryModule.NUMBER));
         for (int i = 0; i < steps.size(); i++) {
             switch (steps.get(i)) {
+                case TransactionStep.Unknown(var error) -> errors.put(i, error);
                 case OnKeys(var operation) -> {
                     onKeys.add(operation);
                     keyPositions.add(i);

@@ -18,6 +18,9 @@ sealed interface TransactionStep {
     /// @param result looks up the value that the operation returns
     record OnRegistry(@Nullable RegistryOperation change, String subject, Result result) implements TransactionStep {}
 
+    /// An operation with a verb that this version does not know. It makes the transaction fail.
+    record Unknown(String error) implements TransactionStep {}
+
     /// Finds the result of an operation.
     interface Result {
         Result NONE = _ -> null;

@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Parses the body of a `/v1/txn` request into its operations.
 final class TxnBodyParser {
+    /// Consul reports an unknown verb like an operation that has failed.
+    private static final int UNKNOWN_VERB = 409;
+
     private final ApiCall call;
     private final NodeJson nodeJson;
 
@@ -59,7 +62,14 @@ final class TxnBodyParser {
         var parser = new TxnBodyParser(call);
         List<TransactionStep> steps = new ArrayList<>();
         for (JsonNode operation : operations) {
-            steps.add(parser.step(BodySchema.OPERATION.read(operation, "[" + steps.size() + "]")));
+            try {
+                steps.add(parser.step(BodySchema.OPERATION.read(operation, "[" + steps.size() + "]")));
+            } catch (ApiException e) {
+                if (e.status() != UNKNOWN_VERB) {
+                    throw e;
+                }
+                steps.add(new TransactionStep.Unknown(e.text()));
+            }
         }
         return steps;
     }
@@ -120,7 +130,7 @@ final class TxnBodyParser {
     }
 
     private static ApiException unknownVerb(String type, String verb) {
-        return ApiException.badRequest("unknown " + type + " operation \"" + verb + "\"");
+        return new ApiException(UNKNOWN_VERB, "unknown " + type + " operation \"" + verb + "\"");
     }
 
     private static Bytes value(JsonFields fields, String key) {

@@ -15,7 +15,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FilterTest {
     private static final JsonNode INSTANCE = JsonDialect.LENIENT.parse("""
             {"Node": "web-1", "Port": 443, "Tags": ["v1", "blue"], "EnableTagOverride": false,
-             "Meta": {"env": "production", "a.b": "x y"}, "Connect": {"Native": true}, "Address": ""}""");
+             "Meta": {"env": "production", "a.b": "x y"}, "Connect": {"Native": true}, "Address": "",
+             "Checks": [{"Status": "passing"}, {"Status": "warning"}]}""");
 
     @ParameterizedTest
     @ValueSource(
@@ -37,6 +38,10 @@ class FilterTest {
                 "Node not matches `db`",
                 "EnableTagOverride == false",
                 "Connect.Native == true",
+                "Checks.Status == warning and Checks.Status != warning",
+                "Meta[\"a.b\"] not contains z",
+                "Node == \"\\x77\\145b-1\"",
+                "Port == \"0x1bb\"",
                 "Proxy.DestinationServiceName == \"\"",
                 "Port == 80 or Port == 443 and v1 in Tags",
                 "not (Port == 80 or v2 in Tags)",
@@ -54,7 +59,9 @@ class FilterTest {
                 "Meta.missing == production",
                 "Port == 443 and v2 in Tags",
                 "(Port == 80 or Port == 443) and v2 in Tags",
-                "Connect.Native != true"
+                "Connect.Native != true",
+                "Checks.Status == critical",
+                "Meta.missing == \"\""
             })
     void anInstanceDoesNotMatch(String expression) {
         assertThat(Filter.parse(expression).forOneResult().test(INSTANCE)).isFalse();

@@ -130,7 +130,7 @@ class TransactionCallsTest {
     void wrongTransactionsAreRefused() throws Exception {
         assertThat(CONSUL.put("/v1/txn", "{}").statusCode()).isEqualTo(400);
         assertThat(send("{}").statusCode()).isEqualTo(400);
-        assertThat(send(kv("put", "a", "")).body()).contains("unknown KV operation \"put\"");
+        assertThat(send(kv("put", "a", "")).body()).contains("OpIndex", "unknown KV operation", "put");
         assertThat(send(kv("set", "a", ",\"Value\":\"*\"")).body()).contains("not in base64");
         assertThat(send(kv("cas", "a", ",\"Index\":1e999999999")).statusCode()).isEqualTo(400);
         assertThat(send(kv("set", "", "")).body()).isEqualTo("Missing key name");

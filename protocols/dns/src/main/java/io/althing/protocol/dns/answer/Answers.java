@@ -83,6 +83,7 @@ final class Answers {
         if (zone.domain().equals(KubernetesAnswers.DOMAIN) && !options.domains().contains(zone.domain())) {
             return new KubernetesAnswers(directory, zone, name, type, instancesMax).find(labels);
         }
+        labels = Subject.withKind(labels);
         String datacenter = Subject.datacenter(labels);
         if (datacenter.isEmpty()) {
             return find(zone, name, type, instancesMax, directory, labels);

@@ -113,10 +113,7 @@ public final class DnsResponder {
         if (question == null || query.getHeader().getCount(Section.QUESTION) != 1) {
             return failed(bytes, Rcode.FORMERR);
         }
-        OPTRecord options = query.getOPT();
-        if (options != null && options.getVersion() > 0) {
-            return begin(query, Rcode.BADVERS).toWire();
-        }
+        // Like Consul, answer a later version of EDNS in version 0, instead of refusing it with BADVERS.
         if (question.getDClass() != DClass.IN && question.getDClass() != DClass.ANY) {
             return begin(query, Rcode.REFUSED).toWire();
         }

@@ -1,5 +1,6 @@
 package io.althing.protocol.dns.answer;
 
+import java.util.ArrayList;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.HexFormat;
@@ -28,6 +29,17 @@ sealed interface Subject {
     record Unknown() implements Subject {}
 
     Set<String> KINDS = Set.of("service", "node", "query", "addr");
+
+    /// Adds the label `service` to a name in the form of RFC 2782, where Consul lets clients omit it.
+    static List<String> withKind(List<String> labels) {
+        int count = (int) labels.stream().takeWhile(each -> each.startsWith("_")).count();
+        if (count == 0 || labels.stream().anyMatch(KINDS::contains)) {
+            return labels;
+        }
+        List<String> all = new ArrayList<>(labels);
+        all.add(count, "service");
+        return all;
+    }
 
     /// Returns the data centre at the end of a name, or an empty string if there is none. For
     /// example, it returns `dc2` for `web.service.dc2` and for `web.service.dc2.dc`.
