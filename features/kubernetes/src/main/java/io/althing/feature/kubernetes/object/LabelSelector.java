@@ -71,10 +71,36 @@ public record LabelSelector(List<Requirement> requirements) {
                 throw ApiStatusException.badRequest("unable to parse requirement: \"" + text.substring(at)
                         + "\" is none of key, !key, key=value, key!=value, key in (a,b), key notin (a,b)");
             }
-            requirements.add(requirement(term));
+            requirements.add(checked(requirement(term)));
             hasMore = !term.group(7).isEmpty();
         }
         return new LabelSelector(List.copyOf(requirements));
+    }
+
+    /// Refuses keys and values that no label can have, as Kubernetes does. They would otherwise select
+    /// nothing, or with a negation everything, and hide the mistake.
+    private static Requirement checked(Requirement requirement) {
+        List<String> errors = new ArrayList<>(NameFormat.QUALIFIED_NAME.errors(requirement.key));
+        for (String value : requirement.values) {
+            errors.addAll(NameFormat.LABEL_VALUE.errors(value));
+            if (List.of("Gt", "Lt").contains(requirement.operator) && !isInteger(value)) {
+                errors.add("for 'Gt', 'Lt' operators, the value must be an integer");
+            }
+        }
+        if (!errors.isEmpty()) {
+            throw ApiStatusException.badRequest(
+                    "unable to parse requirement: \"" + requirement + "\": " + errors.getFirst());
+        }
+        return requirement;
+    }
+
+    private static boolean isInteger(String value) {
+        try {
+            var _ = Long.parseLong(value);
+            return true;
+        } catch (NumberFormatException _) {
+            return false;
+        }
     }
 
     private static Requirement requirement(Matcher term) {

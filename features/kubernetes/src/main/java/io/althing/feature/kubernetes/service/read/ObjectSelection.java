@@ -20,9 +20,13 @@ final class ObjectSelection {
     private static final int TEXT_MAX = 16 << 10;
     private static final String NAME = "metadata.name";
     private static final String NAMESPACE = "metadata.namespace";
-    private static final Pattern COMMA = Pattern.compile("(?<!\\\\),");
-    private static final Pattern TERM = Pattern.compile("([^=!]++)(!=|==|=)(.*+)", Pattern.DOTALL);
+
+    /// The text between two commas. A backslash escapes the next character.
+    private static final Pattern PART = Pattern.compile("(?:[^,\\\\]++|\\\\.?)++", Pattern.DOTALL);
+
+    private static final Pattern TERM = Pattern.compile("([^=!]*+)(!=|==|=)(.*+)", Pattern.DOTALL);
     private static final Pattern ESCAPE = Pattern.compile("\\\\([\\\\,=])");
+    private static final Pattern UNESCAPED = Pattern.compile("[\\\\=]");
 
     /// One condition of a field selector.
     ///
@@ -49,9 +53,7 @@ final class ObjectSelection {
         if (options.fieldSelector().length() > TEXT_MAX) {
             throw ApiStatusException.badRequest("the field selector is longer than " + TEXT_MAX + " characters");
         }
-        COMMA.splitAsStream(options.fieldSelector())
-                .filter(text -> !text.isEmpty())
-                .forEach(this::addTerm);
+        PART.matcher(options.fieldSelector()).results().forEach(part -> addTerm(part.group()));
         ApiResource stored = resource.storedType();
         String within = !stored.isNamespaced() ? "" : namespace.isEmpty() ? required(NAMESPACE) : namespace;
         this.scope = new ObjectScope(stored.group(), stored.plural(), within, required(NAME));
@@ -62,7 +64,14 @@ final class ObjectSelection {
         if (!parts.matches()) {
             throw ApiStatusException.badRequest("invalid selector: can't understand '" + text + "'");
         }
-        String field = parts.group(1).strip();
+        if (UNESCAPED.matcher(ESCAPE.matcher(parts.group(3)).replaceAll("")).find()) {
+            throw ApiStatusException.badRequest(
+                    "invalid field selector: in the value of '" + text + "', put a backslash before each \\ and =");
+        }
+        String field = parts.group(1);
+        if (field.isEmpty() && parts.group(3).isEmpty()) {
+            return;
+        }
         String pointer = resource.selectableFields().get(field);
         boolean isEqual = !parts.group(2).equals("!=");
         String value = ESCAPE.matcher(parts.group(3)).replaceAll("$1");
