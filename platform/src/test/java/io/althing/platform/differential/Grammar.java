@@ -50,7 +50,8 @@ public final class Grammar {
     /// @throws IllegalArgumentException if a line is not a rule, or refers to a missing rule
     public static Grammar parse(String text) {
         var grammar = new Grammar();
-        for (String line : text.lines().filter(each -> !each.matches("\\s*(#.*)?")).toList()) {
+        for (String line :
+                text.lines().filter(each -> !each.matches("\\s*(#.*)?")).toList()) {
             String[] sides = line.split(" = ", 2);
             if (sides.length < 2) {
                 throw new IllegalArgumentException("Write a rule as NAME = ALTERNATIVE | ALTERNATIVE: " + line);

@@ -1,11 +1,10 @@
 package io.althing.access;
 
-import io.althing.protocol.seata.wire.ResourceUnregistration;
-import io.althing.protocol.seata.wire.MessageReader;
 import com.google.gson.Gson;
 import io.althing.platform.permission.DeclaredRoute;
 import io.althing.protocol.seata.wire.Frame;
-import io.althing.protocol.seata.wire.ManagerRegistration;
+import io.althing.protocol.seata.wire.MessageReader;
+import io.althing.protocol.seata.wire.ResourceUnregistration;
 import io.netty.buffer.ByteBufUtil;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -15,7 +14,6 @@ import java.util.List;
 import org.apache.seata.core.protocol.AbstractMessage;
 import org.apache.seata.core.protocol.MessageType;
 import org.apache.seata.core.protocol.RegisterRMRequest;
-import org.apache.seata.serializer.seata.MessageCodecFactory;
 
 /// Requests such as `GLOBAL_BEGIN JSON`: a constant of [MessageType], and the fields of its message. Each has
 /// a connection of its own, whose client claims to be the victim's application, unless it is in

@@ -150,7 +150,9 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
                     isHead,
                     WRONG_METHOD,
                     String.join(", ", allowed).replace("GET", "GET, HEAD"));
-        } else if (!request.method().equals(HttpMethod.GET) && !isHead) {
+        } else if (!request.method().equals(HttpMethod.GET)
+                && !isHead
+                && services.pages().serves(path)) {
             send(context, isKept, false, WRONG_METHOD, "GET, HEAD");
         } else {
             inScope(

@@ -106,6 +106,10 @@ final class HttpPages {
         return router.routes();
     }
 
+    boolean serves(String path) {
+        return router.find("GET", path) instanceof HttpRouter.Found<Route>;
+    }
+
     void get(HttpRequest http, ClientConnection client, Consumer<Page> reply) {
         QueryStringDecoder url =
                 QueryStringDecoder.builder().semicolonIsNormalChar(true).build(http.uri());

@@ -1,9 +1,5 @@
 package io.althing.compatibility.consul;
 
-import java.util.Locale;
-import java.net.URLDecoder;
-import io.althing.testkit.peer.NewerClients;
-import io.althing.platform.differential.ListedDifferences;
 import static io.althing.compatibility.consul.SecuredServer.MANAGEMENT;
 import static io.althing.compatibility.consul.SecuredServer.field;
 import static io.althing.compatibility.consul.SecuredServer.policy;
@@ -14,15 +10,19 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
+import io.althing.platform.differential.ListedDifferences;
+import io.althing.testkit.peer.NewerClients;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URLDecoder;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
@@ -86,7 +86,8 @@ class ConsulDifferentialTest {
     @AfterEach
     void nothingDiffers() {
         var listed = ListedDifferences.read(getClass(), "intended-differences.txt");
-        List<String> unlisted = differences.stream().filter(each -> !listed.allows(each)).toList();
+        List<String> unlisted =
+                differences.stream().filter(each -> !listed.allows(each)).toList();
         System.out.print(listed);
         unlisted.forEach(each -> System.out.println("Unlisted: " + each));
         assertThat(String.join("\n", unlisted)).isEmpty();
@@ -186,7 +187,10 @@ class ConsulDifferentialTest {
                 + Stream.of(Section.ANSWER, Section.ADDITIONAL)
                         .map(section -> response.getSection(section).stream()
                                 .filter(each -> each.getType() != Type.OPT)
-                                .map(each -> each.getType() == Type.TXT ? each.getName().toString().toLowerCase(Locale.ROOT) + " TXT " + each.rdataToString() : each.toString().toLowerCase(Locale.ROOT))
+                                .map(each -> each.getType() == Type.TXT
+                                        ? each.getName().toString().toLowerCase(Locale.ROOT) + " TXT "
+                                                + each.rdataToString()
+                                        : each.toString().toLowerCase(Locale.ROOT))
                                 .distinct()
                                 .sorted()
                                 .toList())
@@ -208,7 +212,9 @@ class ConsulDifferentialTest {
     void filtersAndNamesSelectTheSameInstances() throws IOException {
         var requests = new ConsulRequests(new Random(3));
         // DNS has no token, so the anonymous token must be allowed to read.
-        compare(MANAGEMENT, policy("anyone", "service_prefix '' { policy = 'read' } node_prefix '' { policy = 'read' }"));
+        compare(
+                MANAGEMENT,
+                policy("anyone", "service_prefix '' { policy = 'read' } node_prefix '' { policy = 'read' }"));
         compare(MANAGEMENT, "PUT acl/token/" + new UUID(0, 2) + " {'Policies':[{'Name':'anyone'}]}");
         ConsulRequests.instances().forEach(each -> compare(MANAGEMENT, each));
         for (int i = 0; i < 100 * EFFORT * EFFORT; i++) {
@@ -219,7 +225,8 @@ class ConsulDifferentialTest {
             compare(MANAGEMENT, "PUT catalog/deregister {'Node':'" + node + "'}");
         }
         if (EFFORT > 1) {
-            assertThat(requests.grammar.neverDrawn()).allMatch(each -> each.matches("(duration|amount|unit|sign) = .*"));
+            assertThat(requests.grammar.neverDrawn())
+                    .allMatch(each -> each.matches("(duration|amount|unit|sign) = .*"));
         }
     }
 

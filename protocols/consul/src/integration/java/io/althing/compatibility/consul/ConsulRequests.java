@@ -49,7 +49,8 @@ final class ConsulRequests {
 
     String filter() {
         String rule = random.nextInt(5) == 0 ? "misfit" : "filter";
-        String text = boundaries.sometimes(grammar.sentence(rule, random), () -> grammar.damagedSentence("filter", random));
+        String text =
+                boundaries.sometimes(grammar.sentence(rule, random), () -> grammar.damagedSentence("filter", random));
         return "GET health/service/filtered?filter=" + encoded(text);
     }
 
@@ -72,7 +73,8 @@ final class ConsulRequests {
                         "PUT agent/service/register " + body(service(name, "Name")),
                         "GET agent/service/" + name,
                         "PUT agent/service/deregister/" + name);
-            case 2 -> List.of("PUT session/create " + body(session()), "GET session/info/$ID", "PUT session/destroy/$ID");
+            case 2 ->
+                List.of("PUT session/create " + body(session()), "GET session/info/$ID", "PUT session/destroy/$ID");
             case 3 ->
                 List.of(
                         "PUT session/create {'%s':'%s'}"
@@ -81,10 +83,13 @@ final class ConsulRequests {
                         "PUT session/destroy/$ID");
             case 4 -> {
                 String key = "kv/" + name + "/" + encoded(boundaries.text(512));
-                String number = pick(random, "" + boundaries.number(), "18446744073709551615", "18446744073709551616", "");
+                String number =
+                        pick(random, "" + boundaries.number(), "18446744073709551615", "18446744073709551616", "");
                 yield List.of(
                         "PUT %s?%s=%s v".formatted(key, pick(random, "flags", "cas"), number),
-                        "GET kv/%s/?%s".formatted(name, pick(random, "recurse", "keys&separator=" + encoded(boundaries.text()))),
+                        "GET kv/%s/?%s"
+                                .formatted(
+                                        name, pick(random, "recurse", "keys&separator=" + encoded(boundaries.text()))),
                         "DELETE kv/" + name + "/?recurse");
             }
             case 5 -> List.of("PUT txn " + transaction(name), "GET kv/" + name + "/?recurse");
@@ -94,14 +99,22 @@ final class ConsulRequests {
 
     private static Map<String, Object> service(String id, String nameField) {
         return Map.of(
-                "ID", id,
-                nameField, "bounded",
-                "Address", "10.0.1.1",
-                "Port", 80,
-                "Tags", List.of("a"),
-                "Meta", Map.of("zone", "a"),
-                "EnableTagOverride", false,
-                "Weights", Map.of("Passing", 2, "Warning", 1));
+                "ID",
+                id,
+                nameField,
+                "bounded",
+                "Address",
+                "10.0.1.1",
+                "Port",
+                80,
+                "Tags",
+                List.of("a"),
+                "Meta",
+                Map.of("zone", "a"),
+                "EnableTagOverride",
+                false,
+                "Weights",
+                Map.of("Passing", 2, "Warning", 1));
     }
 
     private static Map<String, Object> registration(String node) {
@@ -127,12 +140,25 @@ final class ConsulRequests {
 
     private String transaction(String name) {
         String verb = pick(
-                random, "set", "cas", "get", "get-tree", "check-index", "check-not-exists", "delete", "delete-cas",
-                "delete-tree", "lock", "unlock", "check-session", "future");
+                random,
+                "set",
+                "cas",
+                "get",
+                "get-tree",
+                "check-index",
+                "check-not-exists",
+                "delete",
+                "delete-cas",
+                "delete-tree",
+                "lock",
+                "unlock",
+                "check-session",
+                "future");
         var operation = Map.of("Verb", verb, "Key", name + "/a", "Value", "dg==", "Flags", 1L, "Index", 0L);
         var first = Map.of("KV", Map.of("Verb", "set", "Key", name + "/" + pick(random, "a", "b")));
         return new Gson()
-                .toJson(List.of(first, Map.of("KV", boundaries.inOneField(operation, field -> !field.matches("Key|Verb")))));
+                .toJson(List.of(
+                        first, Map.of("KV", boundaries.inOneField(operation, field -> !field.matches("Key|Verb")))));
     }
 
     private String body(Map<String, Object> usual) {

@@ -1,8 +1,8 @@
 package io.althing.protocol.seata;
 
-import io.althing.protocol.seata.wire.MessageReader;
 import io.althing.protocol.seata.wire.Frame;
 import io.althing.protocol.seata.wire.ManagerRegistration;
+import io.althing.protocol.seata.wire.MessageReader;
 import io.netty.buffer.ByteBufUtil;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -10,13 +10,11 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import org.apache.seata.core.protocol.AbstractMessage;
 import org.apache.seata.core.protocol.RegisterRMRequest;
-import org.apache.seata.serializer.seata.MessageCodecFactory;
 
 /// One connection that sends and receives single frames.
 final class RawClient implements AutoCloseable {
     private static final int TIMEOUT_MILLIS = 60_000;
     private static final int HEAD_BYTES = 16;
-    
 
     private final Socket socket;
     private final DataInputStream in;

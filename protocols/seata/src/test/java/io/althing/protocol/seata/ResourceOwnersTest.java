@@ -1,10 +1,10 @@
 package io.althing.protocol.seata;
 
-import io.althing.protocol.seata.wire.ResourceUnregistration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.protocol.seata.wire.Frame;
 import io.althing.protocol.seata.wire.ManagerRegistration;
+import io.althing.protocol.seata.wire.ResourceUnregistration;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.command.AuthChange;
 import io.althing.store.data.Bytes;

@@ -1,6 +1,5 @@
 package io.althing.protocol.consul.filter;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.althing.platform.program.Regex;
 import io.althing.platform.program.Steps;
@@ -8,7 +7,6 @@ import io.althing.protocol.consul.http.ApiException;
 import io.althing.store.data.Limit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiPredicate;
 
 /// Parses a filter expression. `not` has the highest precedence, followed by `and`, and then `or`.
 final class ExpressionParser {
@@ -86,7 +84,8 @@ final class ExpressionParser {
         Token first = take("a field or a value");
         boolean isNegated = skip("not");
         if (skip("in")) {
-            return test(selector(take("a field")), isNegated, (value, _) -> FilterOperator.contains(value, first.text()));
+            return test(
+                    selector(take("a field")), isNegated, (value, _) -> FilterOperator.contains(value, first.text()));
         }
         // An index in brackets can stand between the first word and "not".
         Selector selector = selector(first);

@@ -22,7 +22,10 @@ final class FilterOperator {
     /// `0` and `false`.
     static boolean equal(JsonNode value, String expected) {
         return switch (value) {
-            case NumericNode number -> number.decimalValue().compareTo(number.decimalValue().scale() == 0 ? integer(expected) : number(expected)) == 0;
+            case NumericNode number ->
+                number.decimalValue()
+                                .compareTo(number.decimalValue().scale() == 0 ? integer(expected) : number(expected))
+                        == 0;
             case BooleanNode flag -> flag.asBoolean() == flag(expected);
             case TextNode text -> text.asText().equals(expected);
             case NullNode _ -> expected.matches("|0|false|False|FALSE|f|F");

@@ -1,14 +1,14 @@
 package io.althing.protocol.consul.filter;
 
-import java.util.function.Predicate;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.protocol.consul.http.ApiException;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /// The path of a field in a JSON object, such as `Service.Meta.version`.
 record Selector(List<String> names) {
@@ -59,11 +59,12 @@ record Selector(List<String> names) {
         if (value instanceof ObjectNode fields && fields.has(name)) {
             return anyMatch(fields.get(name), depth + 1, mayMiss || MAPS.contains(name), test);
         }
-        
+
         if (!mayMiss) {
             throw ApiException.badRequest("Selector \"" + this + "\" is not valid: there is no field " + name);
         }
-        boolean isKeyOfMap = names.subList(Math.max(0, depth - 1), names.size() - 1).stream().anyMatch(MAPS::contains);
+        boolean isKeyOfMap =
+                names.subList(Math.max(0, depth - 1), names.size() - 1).stream().anyMatch(MAPS::contains);
         return test.test(isKeyOfMap ? MissingNode.getInstance() : NullNode.instance);
     }
 

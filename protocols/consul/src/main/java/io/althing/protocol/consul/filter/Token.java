@@ -1,9 +1,9 @@
 package io.althing.protocol.consul.filter;
 
-import java.util.regex.MatchResult;
 import io.althing.protocol.consul.http.ApiException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 

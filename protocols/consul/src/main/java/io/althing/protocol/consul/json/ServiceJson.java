@@ -1,6 +1,5 @@
 package io.althing.protocol.consul.json;
 
-import io.netty.util.NetUtil;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.registry.service.RegistrationRules;
@@ -12,6 +11,7 @@ import io.althing.feature.registry.state.model.TaggedAddress;
 import io.althing.format.json.JsonTrees;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.JsonFields;
+import io.netty.util.NetUtil;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -1,8 +1,8 @@
 package io.althing.protocol.dns.answer;
 
-import java.util.ArrayList;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
@@ -32,7 +32,8 @@ sealed interface Subject {
 
     /// Adds the label `service` to a name in the form of RFC 2782, where Consul lets clients omit it.
     static List<String> withKind(List<String> labels) {
-        int count = (int) labels.stream().takeWhile(each -> each.startsWith("_")).count();
+        int count =
+                (int) labels.stream().takeWhile(each -> each.startsWith("_")).count();
         if (count == 0 || labels.stream().anyMatch(KINDS::contains)) {
             return labels;
         }

@@ -77,12 +77,16 @@ class SelectorDifferentialTest {
         String kind = pick(random, "label", "field");
         return new Query(
                 kind + "Selector",
-                boundaries.sometimes(grammar.sentence(kind + "s", random), () -> grammar.damagedSentence(kind + "s", random)));
+                boundaries.sometimes(
+                        grammar.sentence(kind + "s", random), () -> grammar.damagedSentence(kind + "s", random)));
     }
 
     private static Map<String, Object> list(JsonApi api, Query query) {
         var answer = api.get(SECRETS + "?" + query.parameter + "=" + URLEncoder.encode(query.value, UTF_8));
-        var names = answer.body().path("items").valueStream().map(each -> each.at("/metadata/name").asText());
+        var names = answer.body()
+                .path("items")
+                .valueStream()
+                .map(each -> each.at("/metadata/name").asText());
         return Map.of("result", answer.code() + " " + names.toList());
     }
 

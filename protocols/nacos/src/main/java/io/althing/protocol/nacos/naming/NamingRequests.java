@@ -179,16 +179,19 @@ public final class NamingRequests implements AutoCloseable {
         if (!request.isSubscribe()) {
             remove.run();
         }
-        return reader.snapshot(call.caller(), call.connection().route(), service, clusters).thenApply(snapshot -> {
-            if (request.isSubscribe()) {
-                subscriptions.add(
-                        call,
-                        key,
-                        service.registryName() + clusters,
-                        () -> reader.follow(call, service, clusters, snapshot, context.watchExecutor(), remove));
-            }
-            return new SubscribeServiceResponse(ResponseCode.SUCCESS.getCode(), "success", snapshot.instances());
-        });
+        return reader.snapshot(call.caller(), call.connection().route(), service, clusters)
+                .thenApply(snapshot -> {
+                    if (request.isSubscribe()) {
+                        subscriptions.add(
+                                call,
+                                key,
+                                service.registryName() + clusters,
+                                () -> reader.follow(
+                                        call, service, clusters, snapshot, context.watchExecutor(), remove));
+                    }
+                    return new SubscribeServiceResponse(
+                            ResponseCode.SUCCESS.getCode(), "success", snapshot.instances());
+                });
     }
 
     @Override

@@ -1,7 +1,5 @@
 package io.althing.protocol.nacos.naming;
 
-import org.jspecify.annotations.Nullable;
-import java.util.concurrent.atomic.AtomicReference;
 import com.alibaba.nacos.api.naming.pojo.Instance;
 import com.alibaba.nacos.api.naming.pojo.ServiceInfo;
 import com.alibaba.nacos.api.naming.remote.request.NotifySubscriberRequest;
@@ -29,8 +27,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// Reads services for Nacos' clients.
 final class ServiceReader {
@@ -85,7 +85,8 @@ final class ServiceReader {
     ///
     /// @param responded what the response to the subscription contains
     /// @param onEnd runs if the caller loses the permission, or the member stops
-    Subscription follow(Call<?> call, ServiceId service, String clusters, Snapshot responded, Executor executor, Runnable onEnd) {
+    Subscription follow(
+            Call<?> call, ServiceId service, String clusters, Snapshot responded, Executor executor, Runnable onEnd) {
         access.requireWatch(call.caller());
         // The callbacks must not refer to the call, because no pool counts its request after the response.
         Connection connection = call.connection();
@@ -93,7 +94,8 @@ final class ServiceReader {
         var notifier = new ChangeNotifier(connection, executor, () -> {
             ServiceInfo info = unchanged.getAndSet(null) instanceof ServiceInfo first
                     ? first
-                    : access.readNow(keys -> read(new RegistryView(keys), connection.route(), service, clusters, false));
+                    : access.readNow(
+                            keys -> read(new RegistryView(keys), connection.route(), service, clusters, false));
             var request = NotifySubscriberRequest.buildNotifySubscriberRequest(info);
             request.setNamespace(service.namespace());
             request.setGroupName(service.group());
@@ -106,10 +108,12 @@ final class ServiceReader {
                 permission(service),
                 InstanceChange.range(service.registryName()),
                 responded.revision + 1,
-                ChangeFeed.waking(() -> {
-                    unchanged.set(null);
-                    notifier.changed();
-                }, revision),
+                ChangeFeed.waking(
+                        () -> {
+                            unchanged.set(null);
+                            notifier.changed();
+                        },
+                        revision),
                 error -> {
                     onEnd.run();
                     if (error.kind() == ErrorKind.UNAUTHENTICATED) {

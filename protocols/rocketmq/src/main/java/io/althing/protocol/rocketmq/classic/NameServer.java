@@ -40,8 +40,6 @@ record NameServer(MessagingAccess access, boolean createsTopics, BrokerAddresses
                         .thenApply(brokers -> route(brokers, topic.queues())));
     }
 
-    
-
     /// Builds the reply to a route request.
     ///
     /// @param addresses the addresses of the brokers; consumers use only the first

@@ -40,10 +40,7 @@ public final class ClassicNames {
 
     /// Converts an internal topic name to the name that clients use.
     public static String ofTopic(String topic) {
-        return ConsumerGroup.isDeadLetters(topic)
-                ? DEAD_LETTERS
-                        + ConsumerGroup.ofDeadLetters(topic)
-                : topic;
+        return ConsumerGroup.isDeadLetters(topic) ? DEAD_LETTERS + ConsumerGroup.ofDeadLetters(topic) : topic;
     }
 
     /// Returns the group that a retry topic belongs to, or null if the topic is not a retry topic.

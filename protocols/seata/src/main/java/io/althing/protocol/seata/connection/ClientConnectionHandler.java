@@ -1,7 +1,5 @@
 package io.althing.protocol.seata.connection;
 
-import java.util.Objects;
-import io.althing.protocol.seata.wire.ResourceUnregistration;
 import io.althing.feature.transactions.state.model.BranchCall;
 import io.althing.node.metrics.LogThrottle;
 import io.althing.node.transport.Channels;
@@ -11,6 +9,7 @@ import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.ScopeHandler;
 import io.althing.protocol.seata.transaction.Client;
 import io.althing.protocol.seata.wire.Frame;
+import io.althing.protocol.seata.wire.ResourceUnregistration;
 import io.althing.store.auth.Caller;
 import io.althing.store.data.Limit;
 import io.netty.channel.Channel;
@@ -21,6 +20,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,5 @@
 package io.althing.protocol.seata.connection;
 
-import java.util.function.Predicate;
 import io.althing.feature.transactions.service.CallOutcomes;
 import io.althing.feature.transactions.service.ParticipantCaller;
 import io.althing.feature.transactions.service.TransactionAccess;
@@ -21,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.seata.core.model.BranchStatus;
 import org.apache.seata.core.model.BranchType;
@@ -91,7 +91,9 @@ public final class Participants implements ParticipantCaller {
     }
 
     private void failCalls(Predicate<Call> isAffected, String reason) {
-        calls.values().stream().filter(isAffected).forEach(call -> call.outcome().complete(CallOutcomes.failed(reason)));
+        calls.values().stream()
+                .filter(isAffected)
+                .forEach(call -> call.outcome().complete(CallOutcomes.failed(reason)));
     }
 
     /// Asks one connected application of each database and user to delete the undo logs that are

@@ -1,12 +1,11 @@
 package io.althing.protocol.seata.wire;
 
-import org.apache.seata.serializer.seata.MessageSeataCodec;
-import org.apache.seata.serializer.seata.MessageCodecFactory;
-import org.apache.seata.core.protocol.MessageType;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import org.apache.seata.core.protocol.AbstractMessage;
-import org.apache.seata.serializer.seata.SeataSerializer;
+import org.apache.seata.core.protocol.MessageType;
+import org.apache.seata.serializer.seata.MessageCodecFactory;
+import org.apache.seata.serializer.seata.MessageSeataCodec;
 import org.jspecify.annotations.Nullable;
 
 /// A frame of version 1 of Seata's protocol. Its header has these fields, with their sizes in
@@ -29,8 +28,6 @@ public record Frame(Type type, int id, @Nullable AbstractMessage message) {
     static final byte SERIALIZATION = 1;
 
     static final byte NO_COMPRESSION = 0;
-
-    
 
     /// The type of a frame. The ordinal is the number on the wire, so the order must not change.
     public enum Type {

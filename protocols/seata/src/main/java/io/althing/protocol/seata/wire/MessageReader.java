@@ -53,7 +53,8 @@ public final class MessageReader {
 
     private static AbstractMessage readOne(short type, ByteBuffer in) {
         if (!TYPES.contains(type)) {
-            throw new CorruptedFrameException("messages of type " + type + " are not for a coordinator, or are newer than this version of Althing");
+            throw new CorruptedFrameException("messages of type " + type
+                    + " are not for a coordinator, or are newer than this version of Althing");
         }
         checkLengths(type, in.duplicate());
         AbstractMessage message = emptyMessage(type);

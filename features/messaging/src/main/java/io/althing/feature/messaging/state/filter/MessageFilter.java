@@ -1,7 +1,7 @@
 package io.althing.feature.messaging.state.filter;
 
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.feature.messaging.state.model.Message;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Limit;
 import io.althing.store.data.WorkBudget;
 import java.util.Collections;
@@ -59,7 +59,8 @@ public final class MessageFilter implements Predicate<Message> {
             return new MessageFilter(_ -> true, new TreeSet<>());
         }
         if (text.startsWith(SQL)) {
-            var condition = SqlCondition.parse(text.substring(SQL.length()), budget, featureLevel >= FeatureLevel.THIRD);
+            var condition =
+                    SqlCondition.parse(text.substring(SQL.length()), budget, featureLevel >= FeatureLevel.THIRD);
             return new MessageFilter(
                     message -> {
                         budget.step(text.length());

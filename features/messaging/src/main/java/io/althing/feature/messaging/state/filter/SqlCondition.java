@@ -1,13 +1,13 @@
 package io.althing.feature.messaging.state.filter;
 
-import java.util.function.Predicate;
-import io.althing.store.data.WorkBudget;
 import io.althing.feature.messaging.state.filter.SqlTokens.Token;
 import io.althing.feature.messaging.state.model.Message;
 import io.althing.store.data.Limit;
+import io.althing.store.data.WorkBudget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Predicate;
 
 /// Parses conditions in a subset of SQL 92, such as `price > 10 AND region = 'EU'`. It supports
 /// comparisons, `BETWEEN`, `IN` and `IS NULL`, combined with `AND`, `OR`, `NOT` and parentheses.

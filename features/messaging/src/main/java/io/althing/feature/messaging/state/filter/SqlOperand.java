@@ -41,7 +41,12 @@ record SqlOperand(Kind kind, String text, boolean isExtended) {
     /// Returns the value of this operand as a number, or null if it is missing or not a number.
     private @Nullable BigDecimal number(Message message) {
         String value = of(message);
-        return value == null || !(isExtended ? EXTENDED_NUMBER : NUMBER).matcher(value).matches() ? null : new BigDecimal(value);
+        return value == null
+                        || !(isExtended ? EXTENDED_NUMBER : NUMBER)
+                                .matcher(value)
+                                .matches()
+                ? null
+                : new BigDecimal(value);
     }
 
     Truth isEqual(SqlOperand other, Message message) {

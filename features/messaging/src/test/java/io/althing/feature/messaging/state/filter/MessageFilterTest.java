@@ -1,12 +1,12 @@
 package io.althing.feature.messaging.state.filter;
 
-import io.althing.store.data.WorkBudget;
-import io.althing.store.cluster.FeatureLevel;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.althing.feature.messaging.state.model.Message;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
+import io.althing.store.data.WorkBudget;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -120,7 +120,8 @@ class MessageFilterTest {
     @Test
     void aTextThatIsNotTrueCountsAsFalseFromTheThirdFeatureLevelOn() {
         assertThat(selects("sql:region = FALSE")).isTrue();
-        assertThat(MessageFilter.parse("sql:region = FALSE", WorkBudget.NONE, FeatureLevel.SECOND).test(MESSAGE))
+        assertThat(MessageFilter.parse("sql:region = FALSE", WorkBudget.NONE, FeatureLevel.SECOND)
+                        .test(MESSAGE))
                 .isFalse();
     }
 
