@@ -233,7 +233,8 @@ class HelmChartTest {
                                 "tls.enabled=false,tls.clientCertificates=true,protocols.dns.requireTls=true",
                                 "protocols.seata.enabled=true,protocols.seata.requireTls=true,backup.retention=1d",
                                 "backup.s3.endpoint=http://s3,restore.cluster=066d3a070bf89b39,external.domain=a.b",
-                                "resources.limits.memory=512Mi,settings.name=a,settings.root-password=a,settings.apollo-environment=prod")
+                                "settings.root-password=a",
+                                "resources.limits.memory=512Mi,settings.name=a,settings.apollo-environment=prod")
                         .ofFailure())
                 .contains(
                         "tls.clientCertificates has no effect",
