@@ -128,5 +128,9 @@ public final class Sandbox implements AutoCloseable {
     public void close() throws IOException {
         keeper.process().getOutputStream().close();
         keeper.awaitResult();
+        ChildProgram.of("rm", "-rf", "--one-file-system", folder.toString())
+                .limit(LIMIT)
+                .run()
+                .orThrow();
     }
 }

@@ -182,12 +182,13 @@ final class Instances {
     /// Returns an instance that represents this member, for a service that the member itself
     /// provides.
     ///
-    /// @param cluster the Nacos cluster to report; empty for the default cluster
+    /// @param cluster the Nacos cluster that the client has asked for. Clients from 2.4 on ask for none,
+    ///     and filter the instances themselves. They get the cluster to which Seata maps by default
     static Instance own(ServiceId service, ServerAddress address, String cluster) {
         var instance = new Instance();
         instance.setIp(address.host());
         instance.setPort(address.port());
-        instance.setClusterName(cluster.isEmpty() ? Constants.DEFAULT_CLUSTER_NAME : cluster);
+        instance.setClusterName(cluster.isEmpty() ? "default" : cluster);
         instance.setServiceName(service.groupedName());
         return instance;
     }
