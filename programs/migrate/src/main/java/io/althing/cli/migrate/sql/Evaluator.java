@@ -184,7 +184,7 @@ record Evaluator(
         if (first instanceof Value.Null || second instanceof Value.Null) {
             return NULL;
         }
-        if (first instanceof Value.Decimal || second instanceof Value.Decimal) {
+        if (isNumber(first) || isNumber(second)) {
             return Value.of(test.test(first.asNumber().compareTo(second.asNumber())));
         }
         if (isOrdered) {
@@ -192,6 +192,10 @@ record Evaluator(
         }
         Collation collation = collation(left, right);
         return Value.of(test.test(collation.key(first.asText()).equals(collation.key(second.asText())) ? 0 : 1));
+    }
+
+    private static boolean isNumber(Value value) {
+        return value instanceof Value.Decimal || value instanceof Value.EstimatedId;
     }
 
     /// Returns the collation of the column that a comparison has.

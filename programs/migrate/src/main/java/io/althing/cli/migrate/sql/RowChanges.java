@@ -201,7 +201,10 @@ final class RowChanges {
         Map<String, Value> values = new HashMap<>();
         for (int i = 0; i < columns.size(); i++) {
             Column column = columns.get(i);
-            if (given.values().get(i) instanceof Value value && !(column.isGenerated() && value.equals(NULL))) {
+            Value value = given.values().get(i);
+            if (value == null && column.isGenerated()) {
+                values.put(column.name(), Value.of(0));
+            } else if (value != null && !(column.isGenerated() && value.equals(NULL))) {
                 values.put(column.name(), column.stored(value, isStrict, given.place()));
             }
         }

@@ -193,16 +193,16 @@ public final class SqlServer {
         return databases.computeIfAbsent(name, _ -> new SqlDatabase());
     }
 
-    /// Returns a table if it exists. A script without `USE` continues the only database that has
-    /// the table, because the operator names that database when running the script.
+    /// Returns a table if it exists. The operator names a database when running a script without
+    /// `USE`. So that database may be the one that has a name in another statement.
     private @Nullable SqlTable find(Name name) {
         String table = name.table().name();
         if (database(name.database()).tables.get(table) instanceof SqlTable found) {
             return found;
         }
-        List<SqlDatabase> owners = databases.values().stream()
-                .filter(each -> name.database().isEmpty() && each.has(name.table()))
-                .toList();
+        Collection<SqlDatabase> candidates = name.database().isEmpty() ? databases.values() : List.of(database(""));
+        List<SqlDatabase> owners =
+                candidates.stream().filter(each -> each.has(name.table())).toList();
         return owners.size() == 1 ? owners.getFirst().tables.get(table) : null;
     }
 

@@ -125,6 +125,9 @@ record TableDefinitions(SqlTable table, ParsedStatement parsed, Evaluator evalua
     private void define(SQLColumnDefinition definition) {
         String name = name(definition.getName());
         String place = parsed.statement().place();
+        if (definition.getDataType() == null) {
+            throw new Unsupported("the column " + name + " has no type: correct the statement");
+        }
         if (definition.getAsExpr() != null || definition.getGeneratedAlwaysAs() != null) {
             throw Unsupported.feature("the computed column " + name);
         }
