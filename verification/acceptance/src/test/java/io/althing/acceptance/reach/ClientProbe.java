@@ -138,6 +138,8 @@ public final class ClientProbe implements AutoCloseable {
                 }
             } else if (mustWork(client, lacksAMember)) {
                 differences.add(client.id() + " fails: " + result);
+                // Later rounds would only wait for the same failure.
+                clients.remove(client);
             } else if (lacksAMember) {
                 failedWithoutAMember.add(client);
             }

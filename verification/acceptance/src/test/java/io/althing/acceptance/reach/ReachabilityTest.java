@@ -2,6 +2,7 @@ package io.althing.acceptance.reach;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.assertj.core.api.SoftAssertions;
 import io.althing.acceptance.reach.client.ClientKind;
 import io.althing.platform.ProtocolModule;
 import io.althing.platform.ProtocolModules;
@@ -49,6 +50,8 @@ class ReachabilityTest {
         try (var site = new Site(folder, Way.PROXY_PROTOCOL, 1);
                 ClientProbe probe = site.start().without(others)) {
             probe.assertAsDocumented();
+            assertThat(site.statusFor("rebound.example")).isEqualTo("421");
+            assertThat(site.statusFor("althing")).isEqualTo("200");
         }
     }
 
@@ -85,14 +88,16 @@ class ReachabilityTest {
     private void judge(Way way) throws Exception {
         try (var site = new Site(folder, way, MEMBERS);
                 ClientProbe probe = site.start()) {
-            probe.assertAsDocumented();
+            var softly = new SoftAssertions();
+            softly.check(probe::assertAsDocumented);
             for (int member = 0; member < MEMBERS; member++) {
                 if (member > 0) {
                     site.restart(member - 1);
                 }
                 site.kill(member);
-                probe.assertAsDocumentedWithoutAMember();
+                softly.check(probe::assertAsDocumentedWithoutAMember);
             }
+            softly.assertAll();
         }
     }
 }

@@ -88,7 +88,7 @@ final class Site implements AutoCloseable {
                 .arguments("--listen-peer-urls=" + url(member, 2380))
                 .arguments("--initial-advertise-peer-urls=" + url(member, 2380))
                 .arguments("--protocols=all", "--listen=" + (way == Way.IPV6 ? "::" : "0.0.0.0"))
-                .arguments("--seata-registries=nacos", "--rocketmq-create-topics", "--warm-up=0")
+                .arguments("--rocketmq-create-topics", "--warm-up=0")
                 .arguments(flagsOfWay());
         run(name, serve.wrappedIn(hosts.get(member)));
     }
@@ -119,6 +119,14 @@ final class Site implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /// Returns the status with which the first member responds to a request for a host name.
+    String statusFor(String hostName) throws IOException {
+        return curl(hosts.getFirst(), "--output", "/dev/null", "--write-out", "%{http_code}")
+                .arguments("--header", "Host: " + hostName, url(0, Entrance.CLIENT_PORT) + "/version")
+                .run()
+                .orThrow();
     }
 
     void kill(int member) {
