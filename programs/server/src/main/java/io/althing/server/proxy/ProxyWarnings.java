@@ -8,10 +8,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /// Tells the operator about proxies that are not set up as the member expects. Any client can cause
-/// these lines, so each kind is logged at most once in ten minutes. Thread-safe.
+/// these lines, so each kind is logged at most once in an hour. Thread-safe.
 final class ProxyWarnings {
     private static final System.Logger LOG = System.getLogger(ProxyWarnings.class.getName());
-    private static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(10);
+    private static final long QUIET_NANOS = TimeUnit.HOURS.toNanos(1);
     private static final Map<String, Long> LAST_NANOS = new ConcurrentHashMap<>();
 
     private ProxyWarnings() {}
