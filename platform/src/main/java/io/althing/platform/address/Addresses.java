@@ -73,7 +73,8 @@ public final class Addresses {
         boolean isConfigured = ports != null && ports.given().hasClientUrls();
         if (route.isProxied() && !isConfigured && !stored.isEmpty()) {
             // Clients replace their endpoints by this list, and may reach the members only through the proxy.
-            return port(MemberPorts.CLIENT_PORT).own(route).map(ServerAddress::origin).stream().toList();
+            return port(MemberPorts.CLIENT_PORT).own(route).map(ServerAddress::origin).stream()
+                    .toList();
         }
         boolean mayBeLoopback = ports == null
                 || ports.given().hasClientUrls()

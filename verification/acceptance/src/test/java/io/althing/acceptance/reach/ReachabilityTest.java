@@ -2,13 +2,13 @@ package io.althing.acceptance.reach;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.assertj.core.api.SoftAssertions;
 import io.althing.acceptance.reach.client.ClientKind;
 import io.althing.platform.ProtocolModule;
 import io.althing.platform.ProtocolModules;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

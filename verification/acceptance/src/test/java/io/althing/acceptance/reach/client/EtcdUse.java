@@ -20,6 +20,11 @@ public final class EtcdUse implements ClientUse {
             if (target.isHttpProxy()) {
                 builder.sslContext(_ -> {}).authority(target.addresses(2379).getFirst());
             }
+            String addresses = String.join(",", target.addresses(2379));
+            if (addresses.contains("[")) {
+                // From its endpoints, jetcd builds this URI without escaping the brackets.
+                builder.target("ip:///" + addresses.replace("[", "%5B").replace("]", "%5D"));
+            }
             etcd = builder.build();
         }
         var keys = etcd.getKVClient();
