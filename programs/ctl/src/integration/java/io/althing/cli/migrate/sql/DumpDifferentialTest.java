@@ -26,7 +26,8 @@ class DumpDifferentialTest {
     /// MariaDB replaces characters, rolls a change back, or chooses ids by its own rules.
     private static final String ALLOWED_REFUSAL =
             "(?s).*(not valid in the character set|that the character set \\w+ lacks"
-                    + "|ROLLBACK is not supported|LAST_INSERT_ID (of another|after a)|the id of a row is not certain).*";
+                    + "|ROLLBACK is not supported"
+                    + "|LAST_INSERT_ID (of another|after a)|the id of a row is not certain).*";
 
     /// Errors of MariaDB that say nothing about the rows, which the model therefore need not find.
     private static final String IGNORED_ERROR = "(?s).*Illegal mix of collations.*";

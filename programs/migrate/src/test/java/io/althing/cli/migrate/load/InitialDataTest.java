@@ -29,8 +29,8 @@ class InitialDataTest {
     /// It has four lines, and uses a collation that only MySQL 8 has.
     private static final String NACOS = """
             CREATE TABLE config_info (id bigint NOT NULL AUTO_INCREMENT PRIMARY KEY, data_id varchar(8) NOT NULL,
-              group_id varchar(8) DEFAULT 'g', tenant_id varchar(8) DEFAULT '', content longtext NOT NULL, made datetime,
-              UNIQUE KEY u (data_id, group_id, tenant_id)) DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_0900_ai_ci;
+              group_id varchar(8) DEFAULT 'g', tenant_id varchar(8) DEFAULT '', content longtext NOT NULL,
+              made datetime, UNIQUE KEY u (data_id, group_id, tenant_id)) CHARSET=utf8mb4 COLLATE=utf8mb4_0900_ai_ci;
             INSERT INTO config_info (data_id, content, made) VALUES ('a', 'one', NOW());
             """;
 
@@ -188,7 +188,8 @@ class InitialDataTest {
     void nacosHasNamespacesAndGrayReleases() throws IOException {
         Map<String, MigratedConfig> configs = configs(file("data.sql", """
                 INSERT INTO config_info (data_id, group_id, tenant_id, content, type) VALUES
-                  ('a', 'g', 'public', 'new', 'yaml'), ('a', 'g', '', 'old', 'yaml'), ('a', 'g', 'default', 'own', NULL);
+                  ('a', 'g', 'public', 'new', 'yaml'), ('a', 'g', '', 'old', 'yaml'),
+                  ('a', 'g', 'default', 'own', NULL);
                 INSERT INTO tenant_info (kp, tenant_id, tenant_name) VALUES ('1', 'default', 'Mine');
                 INSERT INTO config_info_beta (data_id, group_id, content, beta_ips) VALUES ('a', 'g', 'b', '10.0.0.1');
                 INSERT INTO config_info_gray (data_id, group_id, tenant_id, content, gray_name, gray_rule)
@@ -207,15 +208,19 @@ class InitialDataTest {
     @Test
     void apolloHasItsLatestReleasesDraftsAndBranches() throws IOException {
         Path dump = file("apollo.sql", """
-                INSERT INTO AppNamespace (AppId, Name, IsPublic) VALUES ('shop', 'application', 0), ('ops', 'x.db', b'1');
+                INSERT INTO AppNamespace (AppId, Name, IsPublic)
+                  VALUES ('shop', 'application', 0), ('ops', 'x.db', b'1');
                 INSERT INTO Cluster (AppId, Name) VALUES ('shop', 'default');
                 INSERT INTO Cluster (AppId, Name, ParentClusterId) VALUES ('shop', 'branch', LAST_INSERT_ID());
                 INSERT INTO Namespace (AppId, ClusterName, NamespaceName, IsDeleted) VALUES
-                  ('shop', 'default', 'application', 0), ('shop', 'branch', 'application', 0), ('shop', 'default', 'gone', 1);
+                  ('shop', 'default', 'application', 0), ('shop', 'branch', 'application', 0),
+                  ('shop', 'default', 'gone', 1);
                 INSERT INTO Item (NamespaceId, `Key`, Value) VALUES (1, 'k', 'edited'), (1, '', ''), (2, 'k', 'gray');
                 INSERT INTO `Release` (AppId, ClusterName, NamespaceName, Configurations, IsAbandoned) VALUES
-                  ('shop', 'default', 'application', '{"k":"first"}', 0), ('SHOP', 'default', 'application', '{"k":"second"}', 0),
-                  ('shop', 'default', 'application', '{"k":"rolled back"}', 1), ('shop', 'branch', 'application', '{"k":"gray"}', 0);
+                  ('shop', 'default', 'application', '{"k":"first"}', 0),
+                  ('SHOP', 'default', 'application', '{"k":"second"}', 0),
+                  ('shop', 'default', 'application', '{"k":"rolled back"}', 1),
+                  ('shop', 'branch', 'application', '{"k":"gray"}', 0);
                 INSERT INTO GrayReleaseRule (AppId, NamespaceName, BranchName, Rules)
                   VALUES ('shop', 'application', 'branch', '[{"clientAppId":"shop","clientIpList":["10.0.0.1"]}]');
                 INSERT INTO AccessKey (AppId, Secret, IsEnabled) VALUES ('shop', 'on', 1), ('shop', 'off', 0);
