@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param hosts the host names that requests may be addressed to, or `*` for all. If the list is
 ///     empty, a port on loopback accepts `localhost`, IP addresses, `ownNames` and, on Linux, the
-///     machine's name; other ports accept all names
+///     machine's name; other ports accept all names. An entry `+NAME` adds a name to these defaults
 /// @param ownNames the names under which this process is announced, in lower case
 /// @param origins the origins whose pages may send requests, or `*` for all
 /// @param guardsNetworks whether the other ports, too, accept only those names and the names of
@@ -92,7 +92,10 @@ public record BrowserRules(List<String> hosts, List<String> ownNames, List<Strin
     }
 
     private boolean isAllowedHost(String name, SocketAddress listening) {
-        if (!hosts.isEmpty()) {
+        if (hosts.contains("+" + name)) {
+            return true;
+        }
+        if (hosts.stream().anyMatch(host -> !host.startsWith("+"))) {
             return hosts.contains("*") || hosts.contains(name);
         }
         boolean isLoopback =

@@ -72,6 +72,7 @@ class StableJsonTest {
                 output "size" { value = terraform_data.a.input.size }
                 """);
         Files.writeString(folder.resolve("keys.json"), "{\"key\":\"imported\",\"value\":\"1\"}");
+        Files.writeString(folder.resolve("compose.yaml"), "services: {a: {image: nacos-server}, b: {image: mysql}}");
         Files.writeString(folder.resolve("state.json"), "{\"version\":4,\"serial\":1,\"lineage\":\"a\"}");
         try (var cluster = TestCluster.inJvm(1).withProtocols("kubernetes").startAll();
                 var client = cluster.connect()) {

@@ -1,8 +1,10 @@
 package io.althing.cli;
 
 import io.althing.cli.command.CommandGroup;
+import io.althing.cli.command.Subcommand;
 import io.althing.cli.migrate.apollo.ApolloMigration;
 import io.althing.cli.migrate.apollo.ApolloSystem;
+import io.althing.cli.migrate.compose.ComposeCommand;
 import io.althing.cli.migrate.consul.ConsulMigration;
 import io.althing.cli.migrate.consul.ConsulSystem;
 import io.althing.cli.migrate.etcd.EtcdConnector;
@@ -21,7 +23,8 @@ import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine;
 
-/// Builds the command `migrate`: live migrations, and the one-time copies of `migrate from`.
+/// Builds the command `migrate`: live migrations, the one-time copies of `migrate from`, and the
+/// conversion of Compose files.
 final class MigrateCommands {
     private MigrateCommands() {}
 
@@ -40,6 +43,11 @@ final class MigrateCommands {
                 .description("Copy the data of another system, from its files or while it runs.");
         List<Object> commands = new ArrayList<>(LiveCommands.of(MigrateCommands::systems));
         commands.add(from);
+        commands.add(Subcommand.of(
+                "compose",
+                ComposeCommand::new,
+                "Write a Compose file in which one Althing replaces Nacos, Seata, RocketMQ and others.",
+                "It needs no cluster, and never changes the original file."));
         return CommandGroup.of(commands.toArray());
     }
 

@@ -1,0 +1,67 @@
+package io.althing.cli.migrate.compose;
+
+import io.althing.cli.command.CommandFailure;
+import io.althing.cli.migrate.initial.InitialFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// A file or folder that the new service mounts and passes to `--init`.
+///
+/// @param scope the `NAMESPACE/GROUP=` of `--init`, or an empty string
+record InitialData(String scope, Path path) {
+    private static final String SCRIPTS_OF_DATABASE = "/docker-entrypoint-initdb.d";
+
+    /// Finds the dumps of replaced systems among the scripts that databases run at their first
+    /// start, and adds the paths that the user has named.
+    ///
+    /// @param named values of the form `[NAMESPACE[/GROUP]=]PATH`
+    static List<InitialData> find(Selection selection, List<String> named) throws IOException {
+        List<InitialData> found = new ArrayList<>();
+        for (Service service : selection.kept()) {
+            // The scripts of PostgreSQL are in another dialect.
+            if (service.image().contains("postgres")) {
+                continue;
+            }
+            List<Path> scripts = service.mounts().stream()
+                    .filter(mount -> mount.target().startsWith(SCRIPTS_OF_DATABASE))
+                    .flatMap(mount -> mount.files().stream())
+                    .filter(Files::isReadable)
+                    .toList();
+            for (Path script : scripts) {
+                if (systemOfDump(script).filter(selection.systems()::contains).isPresent()) {
+                    found.add(new InitialData("", script));
+                }
+            }
+        }
+        named.forEach(each -> found.add(parse(each)));
+        return found.stream().distinct().toList();
+    }
+
+    private static Optional<Middleware> systemOfDump(Path script) throws IOException {
+        return InitialFile.kindOf(script).flatMap(kind -> {
+            if (kind == InitialFile.Kind.NACOS_DUMP) {
+                return Optional.of(Middleware.NACOS);
+            }
+            return kind == InitialFile.Kind.APOLLO_DUMP ? Optional.of(Middleware.APOLLO) : Optional.empty();
+        });
+    }
+
+    private static InitialData parse(String value) {
+        int pathAt = Files.exists(Path.of(value)) ? 0 : value.indexOf('=') + 1;
+        Path path = Path.of(value.substring(pathAt));
+        if (!Files.exists(path)) {
+            throw CommandFailure.misused("--init names " + path + ", which does not exist");
+        }
+        return new InitialData(value.substring(0, pathAt), path.toAbsolutePath().normalize());
+    }
+
+    /// Returns the path as a Compose file in `folder` spells it.
+    String relativeTo(Path folder) {
+        String relative = folder.relativize(path).toString();
+        return relative.startsWith("..") ? relative : "./" + relative;
+    }
+}
