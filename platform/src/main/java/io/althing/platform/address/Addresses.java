@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -92,16 +93,25 @@ public final class Addresses {
         return portsOf(member) instanceof KnownPorts ports && !ports.hasPlainClientUrls();
     }
 
-    /// Returns a member's peer URLs as clients see them, for protocols that identify a server by
-    /// that address. A single member often has a wildcard or loopback there, although it serves a
-    /// network. The host of its client URL then takes the place of that host.
+    /// Returns a member's peer URLs for operators, with the host of its client URL in place of a
+    /// wildcard. Only a single member can have a wildcard there.
     public static List<String> peerUrls(MemberView member) {
+        return peerUrls(member, ServerAddress::isWildcard);
+    }
+
+    /// Returns a member's peer URLs for protocols whose clients take that host for the member's
+    /// address, as Consul's do. A peer port on loopback, as a single member has it, then gets the
+    /// host of the client URL too.
+    public static List<String> nodeUrls(MemberView member) {
+        boolean servesNetwork = hostsOf(member.clientUrls()).limit(1).anyMatch(host -> !ServerAddress.isLoopback(host));
+        return peerUrls(
+                member, host -> ServerAddress.isWildcard(host) || servesNetwork && ServerAddress.isLoopback(host));
+    }
+
+    private static List<String> peerUrls(MemberView member, Predicate<String> isReplaced) {
         String clientHost = hostsOf(member.clientUrls()).findFirst().orElse("127.0.0.1");
         return member.peerUrls().stream()
-                .map(url -> ServerAddress.ofUrl(url) instanceof ServerAddress peer
-                                && (ServerAddress.isWildcard(peer.host())
-                                        || ServerAddress.isLoopback(peer.host())
-                                                && !ServerAddress.isLoopback(clientHost))
+                .map(url -> ServerAddress.ofUrl(url) instanceof ServerAddress peer && isReplaced.test(peer.host())
                         ? peer.withHost(clientHost).origin()
                         : url)
                 .toList();

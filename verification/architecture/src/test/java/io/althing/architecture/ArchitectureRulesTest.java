@@ -413,6 +413,19 @@ class ArchitectureRulesTest {
     }
 
     @Test
+    void protocolsAskThePlatformForTheAddressesOfMembers() {
+        check(noClasses()
+                .that()
+                .resideInAnyPackage("io.althing.protocol..", "io.althing.feature..")
+                .and()
+                // The first passes the URLs to the platform, and the second keeps pods away from them.
+                .haveNameNotMatching(".*\\.(ClusterService|PodConnections)")
+                .should()
+                .callMethod("io.althing.node.Member$MemberView", "clientUrls")
+                .because("only Addresses knows which address works for a client"));
+    }
+
+    @Test
     void onlyS3StorageUsesTheAwsSdk() {
         check(noClasses()
                 .that()

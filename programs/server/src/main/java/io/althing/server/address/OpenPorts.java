@@ -1,6 +1,5 @@
 package io.althing.server.address;
 
-import io.althing.node.Member;
 import io.althing.node.transport.NettyPeerNetwork;
 import io.althing.platform.Protocol;
 import io.althing.platform.ProtocolContext;
@@ -20,6 +19,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /// Collects the sockets that the listeners open for clients, and hands them to [Addresses] and to
@@ -28,12 +28,12 @@ public final class OpenPorts {
     private static final System.Logger LOG = System.getLogger(OpenPorts.class.getName());
 
     private final ServerConfig config;
-    private final Member member;
+    private final BooleanSupplier isAuthOn;
     private final List<MemberPorts.Port> ports = new CopyOnWriteArrayList<>();
 
-    public OpenPorts(ServerConfig config, Member member) {
+    public OpenPorts(ServerConfig config, BooleanSupplier isAuthOn) {
         this.config = config;
-        this.member = member;
+        this.isAuthOn = isAuthOn;
     }
 
     public void addClientPort(SocketAddress bound, boolean isEncrypted) {
@@ -103,7 +103,7 @@ public final class OpenPorts {
                 .map(port -> port.name() + ":" + port.number())
                 .distinct()
                 .collect(Collectors.joining(","));
-        if (!open.isEmpty() && !member.store().auth().isEnabled()) {
+        if (!open.isEmpty() && !isAuthOn.getAsBoolean()) {
             LOG.log(
                     System.Logger.Level.WARNING,
                     "event=no_authentication ports={0} note=\"authentication is off, so anyone who can reach these"

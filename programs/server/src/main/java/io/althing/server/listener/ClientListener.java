@@ -101,7 +101,7 @@ public final class ClientListener implements AutoCloseable {
                 new ConnectionMemory(member.condition().memory()));
         this.optionalTls = new OptionalTls(config);
         this.tracing = tracing;
-        this.openPorts = new OpenPorts(config, member);
+        this.openPorts = new OpenPorts(config, () -> isAuthOn(member));
         this.slowStart = new SlowStart(member.condition().warmth(), System::nanoTime);
         this.protocolListener = new ProtocolListener(
                 loops,

@@ -50,6 +50,7 @@ final class SeataProtocol implements Protocol {
         this.isRegistered = !coordinator.registries().isEmpty();
         controllers.start("seata", List.of(CallsForLeader.spec(participants)));
         if (isRegistered) {
+            OwnServices.of(context).registersAs(coordinator.cluster());
             controllers.start(REGISTRATION, List.of(CoordinatorRegistration.spec(coordinator)));
         }
     }

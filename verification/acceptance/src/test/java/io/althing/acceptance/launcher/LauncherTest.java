@@ -256,6 +256,25 @@ class LauncherTest {
     }
 
     @Test
+    @Tag("thorough")
+    void upPassesTheSettingsOfServeAndStartKeepsThem() throws Exception {
+        Ended up = launcher(
+                "up", "--detach", "--data", data.toString(), "--protocols", "redis,seata", "--listen=127.0.0.2");
+        assertThat(up.exitCode()).as(up.error()).isZero();
+        assertThat(up.out())
+                .contains("redis://127.0.0.2:6379", "grouplist=127.0.0.2:8091")
+                .doesNotContain("apollo");
+        launcher("stop", "m1", "--data", data.toString());
+        Files.delete(data.resolve("m1.log"));
+        assertThat(launcher("start", "m1", "--data", data.toString()).exitCode())
+                .isZero();
+        assertThat(data.resolve("m1.log"))
+                .content()
+                .contains("tcp://127.0.0.2:6379")
+                .doesNotContain("protocol=apollo");
+    }
+
+    @Test
     void wrongArgumentsAreReportedAndNothingStarts() throws Exception {
         assertMisused("no member takes it", "unknown flag --frobnicate", "up", "--frobnicate");
         assertMisused("'up' sets it", "up chooses --name itself", "up", "--name=a");

@@ -135,10 +135,7 @@ class GeneratedFilesTest {
         lines.add(DeclaredPort.protocols().stream()
                 .map(ProtocolModule::name)
                 .collect(Collectors.joining(",", "#ALTHING_PROTOCOLS=", "")));
-        for (DeclaredPort port : DeclaredPort.all()) {
-            lines.add("#ALTHING_%s=%s://0.0.0.0:%d"
-                    .formatted(DeclaredPort.capitals(port.flag()), port.transport(), port.number()));
-        }
+        lines.add("#ALTHING_LISTEN=0.0.0.0");
         return lines;
     }
 

@@ -10,6 +10,7 @@ import io.althing.platform.endpoint.ServerAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /// The services that the members provide themselves, such as Seata's coordinator. While no instance
@@ -22,6 +23,7 @@ public final class OwnServices {
     private final Member member;
     private final Addresses addresses;
     private final Map<String, Offer> offers = new ConcurrentHashMap<>();
+    private final Set<String> registered = ConcurrentHashMap.newKeySet();
 
     private OwnServices(ProtocolContext context) {
         this.member = context.member();
@@ -39,6 +41,16 @@ public final class OwnServices {
     ///     own instances, if they do
     public void offer(String name, String port, String nodePrefix) {
         offers.put(name, new Offer(addresses.otherPort(port), nodePrefix));
+    }
+
+    /// Announces that the members register themselves as instances of a service.
+    public void registersAs(String service) {
+        registered.add(service);
+    }
+
+    /// Returns whether the instances of a service can have other addresses for each client.
+    public boolean isRegisteredAs(String service) {
+        return registered.contains(service);
     }
 
     /// Returns the addresses at which a client reaches the serving members that provide a service.

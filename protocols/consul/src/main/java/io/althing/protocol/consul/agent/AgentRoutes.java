@@ -127,7 +127,7 @@ public final class AgentRoutes {
     private static String address(MemberView member) {
         return member.peerUrls().isEmpty()
                 ? "127.0.0.1:0"
-                : URI.create(Addresses.peerUrls(member).getFirst()).getAuthority();
+                : URI.create(Addresses.nodeUrls(member).getFirst()).getAuthority();
     }
 
     private static ObjectNode member(ApiCall call, MemberView member, boolean isAlive) {

@@ -5,6 +5,7 @@ import io.althing.feature.consul.state.KeyScope;
 import io.althing.feature.registry.state.datacenter.RegistryLocation;
 import io.althing.node.Member;
 import io.althing.platform.concurrent.Background;
+import io.althing.platform.endpoint.ClientRoute;
 import io.althing.platform.endpoint.HttpExchange;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.permission.RouteAccess;
@@ -24,6 +25,7 @@ import io.netty.handler.codec.http.HttpHeaders;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -380,5 +382,12 @@ public final class ApiCall {
     /// disconnected, the task runs at once.
     void onDisconnect(Runnable task) {
         disconnection.then(task);
+    }
+
+    /// Returns how the client has reached this member, if the path names a service of the members
+    /// themselves. The response then depends on it, and must not be shared with other clients.
+    public Optional<ClientRoute> routeToOwnService() {
+        String service = path().substring(path().lastIndexOf('/') + 1);
+        return environment().ownServices().isRegisteredAs(service) ? Optional.of(exchange.route()) : Optional.empty();
     }
 }

@@ -1,5 +1,6 @@
 package io.althing.protocol.consul.http;
 
+import io.althing.feature.registry.service.OwnServices;
 import io.althing.node.Member;
 import io.althing.platform.Datacenters;
 import io.althing.platform.ProtocolContext;
@@ -32,5 +33,9 @@ public record ApiEnvironment(
     /// their services on it.
     public String agentNode() {
         return member().status().name();
+    }
+
+    public OwnServices ownServices() {
+        return OwnServices.of(context);
     }
 }

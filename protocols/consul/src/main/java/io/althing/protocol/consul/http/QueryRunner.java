@@ -71,7 +71,7 @@ public final class QueryRunner {
             this.unchangedRights = state.unchangedRights(call.caller());
             var parameters = new TreeMap<>(call.parameters());
             parameters.keySet().removeAll(PER_CLIENT_PARAMETERS);
-            this.sharedAs = new SharedResponses.Key(call.caller(), call.path(), parameters);
+            this.sharedAs = new SharedResponses.Key(call.caller(), call.path(), parameters, call.routeToOwnService());
             this.showsRevision = query.showsRevision().test(call.permissions());
         }
 

@@ -1,5 +1,6 @@
 package io.althing.protocol.consul.http;
 
+import io.althing.platform.endpoint.ClientRoute;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
 import io.althing.store.cluster.LostWrites;
@@ -8,6 +9,7 @@ import io.althing.store.module.KeyspaceView;
 import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -93,7 +95,7 @@ final class SharedResponses {
     /// Identifies a query. Clients with equal keys get the same result.
     ///
     /// @param caller includes its login, because a client whose login has ended may read nothing
-    record Key(Caller caller, String path, SortedMap<String, List<String>> parameters) {}
+    record Key(Caller caller, String path, SortedMap<String, List<String>> parameters, Optional<ClientRoute> route) {}
 
     private final Map<Key, Shared> byQuery = new ConcurrentHashMap<>();
     private final Supplier<LostWrites> lostWrites;

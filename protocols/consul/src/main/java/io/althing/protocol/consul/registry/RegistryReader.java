@@ -17,6 +17,7 @@ import io.althing.feature.registry.state.model.InstanceState;
 import io.althing.feature.registry.state.model.MemberCheck;
 import io.althing.feature.registry.state.model.ServiceInstance;
 import io.althing.format.json.JsonTrees;
+import io.althing.platform.endpoint.ClientRoute;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.BlockingQuery;
 import io.althing.protocol.consul.http.ReadPermissions;
@@ -115,9 +116,30 @@ public final class RegistryReader {
     /// Returns the instances of a service that match the parameters `tag` and `node-meta`. The list
     /// is empty if the caller may not see the service.
     public List<Registered<ServiceInstance>> instances(String service) {
+        ClientRoute route = call.routeToOwnService().orElse(null);
         return maySeeService(service)
-                ? view.instances(service).stream().filter(this::isWanted).toList()
+                ? view.instances(service).stream()
+                        .filter(this::isWanted)
+                        .map(each -> route == null ? each : forClient(each, route))
+                        .toList()
                 : List.of();
+    }
+
+    /// Returns an instance that a member has registered for itself with the address for this client.
+    private Registered<ServiceInstance> forClient(Registered<ServiceInstance> registered, ClientRoute route) {
+        ServiceInstance stored = registered.value();
+        return call.environment()
+                .ownServices()
+                .forClient(stored.definition(), route)
+                .map(address -> new ServiceInstance(
+                        stored.definition().at(address.host(), address.port()),
+                        address.host(),
+                        stored.state(),
+                        stored.health(),
+                        stored.lease(),
+                        stored.isOverdue()))
+                .map(moved -> new Registered<>(moved, registered.createRevision(), registered.changeRevision()))
+                .orElse(registered);
     }
 
     /// Returns instances like [#instances], but ignores the case of the service name.

@@ -56,6 +56,6 @@ public final class StatusRoutes {
     static String address(MemberView member) {
         return member.peerUrls().isEmpty()
                 ? ""
-                : URI.create(Addresses.peerUrls(member).getFirst()).getAuthority();
+                : URI.create(Addresses.nodeUrls(member).getFirst()).getAuthority();
     }
 }

@@ -138,7 +138,7 @@ public final class MemberNode implements Controller {
         long id = context.member().status().memberId();
         return context.member().members().stream()
                 .filter(member -> member.id() == id && !member.peerUrls().isEmpty())
-                .map(Addresses::peerUrls)
+                .map(Addresses::nodeUrls)
                 .map(urls -> URI.create(urls.getFirst()))
                 .filter(url -> url.getHost() != null)
                 .findFirst()

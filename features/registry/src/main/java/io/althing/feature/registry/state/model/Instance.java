@@ -36,6 +36,21 @@ public record Instance(
         taggedAddresses = Copies.of(taggedAddresses);
     }
 
+    /// Returns a copy with another address and port.
+    public Instance at(String otherAddress, int otherPort) {
+        return new Instance(
+                id,
+                service,
+                otherAddress,
+                otherPort,
+                tags,
+                labels,
+                taggedAddresses,
+                passingWeight,
+                warningWeight,
+                isTagOverrideEnabled);
+    }
+
     Instance with(SortedMap<String, String> otherLabels, int passing, int warning) {
         return new Instance(
                 id, service, address, port, tags, otherLabels, taggedAddresses, passing, warning, isTagOverrideEnabled);
