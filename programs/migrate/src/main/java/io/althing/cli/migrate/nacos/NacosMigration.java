@@ -96,7 +96,7 @@ public final class NacosMigration extends MigrateCommand {
                 }
                 case CONFIGURATION -> found.addFile(each.path(), requiredNamespace("a plain file"), group.get());
                 case APOLLO_EXPORT, CONSUL_EXPORT, TOPICS ->
-                    throw new IOException(each.path() + " is no dump, export or configuration file of Nacos: give it"
+                    throw new IOException(each.path() + " is no valid export, dump or file of Nacos: give it"
                             + " to the command of its own system");
             }
         }
