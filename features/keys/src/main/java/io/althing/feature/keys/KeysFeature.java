@@ -84,7 +84,7 @@ public final class KeysFeature implements Feature {
     @Override
     public TeamRows teamRows(StateMachineModule machine) {
         if (machine == MigrationModule.MACHINE) {
-            return TeamRows.of().shared("migrations", "read_only");
+            return TeamRows.of().shared("migrations", "read_only", "initial_load");
         }
         return TeamRows.of()
                 .named("shards/keys/{id}", "latest")
