@@ -31,7 +31,7 @@ final class ComparedText {
     /// All numbers in the responses to these requests are times, revisions or ports.
     private static final Pattern NUMBERS =
             Pattern.compile("(P?TTL|ALTHING.REVISION|CLIENT|HELLO|SENTINEL|KV/RangeStream) .*"
-                    + "|.*/(kubeconfig|agent/self|cluster/node/list)");
+                    + "|.*/(kubeconfig|agent/self|cluster/node/list|ui/addresses .*)");
 
     /// The key of a lock contains the id of its lease.
     private static final Pattern ENCODED_KEY = Pattern.compile("(?<=\"key\":\")([A-Za-z0-9+/=]{4}){6,}(?=\")");

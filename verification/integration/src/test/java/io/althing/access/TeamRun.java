@@ -1,5 +1,7 @@
 package io.althing.access;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import java.util.Base64;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonArray;
@@ -160,6 +162,10 @@ final class TeamRun {
             for (String name : List.of("_consulsession", "_query")) {
                 variables.put(team + name, "99999999-9999-4999-9999-999999999999");
             }
+            String key = Base64.getEncoder().encodeToString((team + "/hiddenlock/1").getBytes(UTF_8));
+            variables.put(team + "_key", key);
+            variables.put(team + "_leader", "{key:\"" + key + "\",rev:1}");
+            variables.put(team + "_recall", "zzzzzzzz-zzzzz-id");
             variables.put(team + "_xid", "127.0.0.1:1:999999999999999999");
             variables.put(team + "_handle", "zzzzz-0-0-zzzzzzzz");
             variables.put(

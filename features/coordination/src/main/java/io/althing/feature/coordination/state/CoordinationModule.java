@@ -39,6 +39,10 @@ public final class CoordinationModule extends TypedStateMachine<CoordinationRequ
     protected CoordinationResponse execute(CoordinationRequest request, Workspace keys) {
         long caller = sessionOf(request);
         if (keys.hasLease(caller) && !keys.hasClientLease(caller)) {
+            if (request instanceof CoordinationRequest.Cancel && keys.isLeaseConcealed(caller)) {
+                // This is the response for a session that does not exist.
+                return new CoordinationResponse.Cancelled();
+            }
             throw Rejections.sessionLost(caller);
         }
         if (keys.isGrowthLimited() && takesSpace(request) && keys.featureLevel() >= FeatureLevel.SECOND) {

@@ -1,5 +1,6 @@
 package io.althing.protocol.apollo.openapi;
 
+import io.althing.store.auth.Team;
 import io.althing.feature.config.state.ConfigOperation;
 import io.althing.feature.config.state.ConfigPermission;
 import io.althing.feature.config.state.ConfigReader;
@@ -64,6 +65,7 @@ record ReleaseRoutes(OpenApi api, DraftEditor drafts) {
                 .list(
                         caller,
                         reader -> released(reader, environment, release).stream()
+                                .filter(id -> isVisible(caller, id))
                                 .map(id -> new ConfigOperation.RollBack(
                                         id, earlier == 0 ? previous(reader, id, release) : earlier, release))
                                 .toArray(ConfigOperation[]::new))
@@ -75,6 +77,13 @@ record ReleaseRoutes(OpenApi api, DraftEditor drafts) {
                     return api.access().write(caller, "", operations);
                 })
                 .thenApply(_ -> ApolloResponse.OK);
+    }
+
+    /// Returns whether a refusal may show a caller that a namespace has a release.
+    private boolean isVisible(Caller caller, NamespaceId id) {
+        return !(api.access().teamOf(caller) instanceof Team team)
+                || (id.environment() + "-").startsWith(team.name() + "-")
+                || api.access().mayRead(caller, ConfigPermission.RELEASES, id);
     }
 
     private static long revision(String id) {

@@ -73,10 +73,7 @@ final class QueryExecution {
         QueryRoutes.checkLength(call.part(0));
         boolean isInTeam = call.permissions().isInTeam();
         var query = PreparedSearch.find(store, call.part(0), each -> !isInTeam || QueryRoutes.mayRead(call, each));
-        if (query == null
-                || isInTeam
-                        && store.auth().teams().isForeignId(call.caller(), query.name())
-                        && !QueryRoutes.mayRead(call, query)) {
+        if (query == null || isInTeam && !QueryRoutes.mayRead(call, query)) {
             throw QueryRoutes.notFound();
         }
         return query;

@@ -85,7 +85,7 @@ public final class QueryRoutes {
         call.read(store -> {
             var id = ConsulCommands.id(call.part(0));
             var query = id == null ? null : ConsulView.of(store).query(id);
-            if (query == null) {
+            if (query == null || isHidden(call, query.value())) {
                 throw notFound();
             }
             then.accept(query.value());
@@ -100,7 +100,7 @@ public final class QueryRoutes {
         var id = ConsulCommands.id(call.part(0));
         answer(call, view -> {
             var query = id == null ? null : view.query(id);
-            if (query == null) {
+            if (query == null || isHidden(call, query.value())) {
                 throw notFound();
             }
             if (!mayRead(call, query.value())) {
@@ -116,6 +116,10 @@ public final class QueryRoutes {
                 view -> view.queries().stream()
                         .filter(query -> mayRead(call, query.value()))
                         .toList());
+    }
+
+    private static boolean isHidden(ApiCall call, PreparedQuery query) {
+        return call.permissions().hides(ConsulView.nameOfQuery(query.name()));
     }
 
     static boolean mayRead(ApiCall call, PreparedQuery query) {
