@@ -38,6 +38,7 @@ import io.althing.feature.registry.state.model.Instance;
 import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.feature.registry.state.model.InstanceState;
 import io.althing.feature.registry.state.model.Node;
+import io.althing.feature.tasks.state.PoolIds;
 import io.althing.feature.tasks.state.TaskModule;
 import io.althing.feature.tasks.state.TaskOperation;
 import io.althing.feature.tasks.state.TaskTables;
@@ -223,10 +224,11 @@ class SharedCapacityTest {
                     (CommandResult.ModuleResult) apply(TaskModule.MACHINE.command(ROOT, new TaskOperation.Place()));
 
             assertThat(((TaskModule.Placed) result.response()).steps()).isLessThan(stepsOfWholeSearch / 2);
-            assertThat(TaskTables.GROUPS
-                            .get(store.keys(TaskModule.NUMBER), placed)
-                            .nodes())
-                    .doesNotContain("");
+            assertThat(TaskTables.GROUPS.all().rows(store.keys(TaskModule.NUMBER), 1_000))
+                    .filteredOn(row ->
+                            PoolIds.shown(row.key(), row.value().spec().pool()).equals(placed))
+                    .singleElement()
+                    .matches(row -> row.value().isPlaced());
             skippedMillis += 2_000;
         }
     }
@@ -273,7 +275,8 @@ class SharedCapacityTest {
         createAndStopActor(BANK, 0);
         IntStream.range(0, 300).forEach(i -> createAndStopActor(SHOP, i));
 
-        assertThat(TaskTables.ACTORS.all().keys(store.keys(TaskModule.NUMBER), 1_000))
+        assertThat(TaskTables.ACTORS.all().rows(store.keys(TaskModule.NUMBER), 1_000))
+                .map(row -> PoolIds.shown(row.key(), row.value().spec().pool()))
                 .hasSize(200)
                 .contains(name(BANK, 0));
     }

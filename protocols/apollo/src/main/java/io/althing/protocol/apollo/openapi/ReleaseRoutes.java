@@ -1,6 +1,5 @@
 package io.althing.protocol.apollo.openapi;
 
-import io.althing.store.auth.Team;
 import io.althing.feature.config.state.ConfigOperation;
 import io.althing.feature.config.state.ConfigPermission;
 import io.althing.feature.config.state.ConfigReader;
@@ -13,6 +12,7 @@ import io.althing.protocol.apollo.http.ApolloResponse;
 import io.althing.protocol.apollo.http.ApolloRoute;
 import io.althing.protocol.apollo.openapi.OpenApi.Call;
 import io.althing.store.auth.Caller;
+import io.althing.store.auth.Team;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
