@@ -6,7 +6,7 @@ import io.althing.feature.redis.state.RedisModule;
 import io.althing.feature.redis.state.RedisOperation;
 import io.althing.feature.redis.state.RedisResult;
 import io.althing.feature.redis.state.command.RedisWords;
-import io.althing.feature.redis.state.command.SubscriberCount;
+import io.althing.feature.redis.state.data.SubscriberCount;
 import io.althing.feature.redis.state.data.RedisRights;
 import io.althing.feature.redis.state.reply.RedisReply;
 import io.althing.store.auth.Caller;
@@ -30,6 +30,13 @@ record RedisScenario(Recording log) {
             sadd set a b c d e f, srem set a, spop set, spop set 2, sadd more b c x, smove more set x
             sinterstore both set more, sunionstore either set more, sdiffstore only set more
             set redisson_unlock_latch:lock 1 px 86400000
+            althing.events KEA, setbit bits 20000 1, setrange bits 1 a, bitfield bits incrby u8 0 1, bitop not flipped bits
+            hsetex fields ex 86400 fields 2 a 1 b 2, hexpireat fields 9000000000 fields 1 b, hgetex fields fields 1 a
+            copy fields copied, hpersist copied fields 1 a, hgetdel copied fields 1 b, move copied 4, pfadd visits a b
+            pfmerge merged visits, msetex 1 m 1 ex 86400, linsert list after j k, lmove list moved left right
+            lmpop 1 list left, sort list alpha store sorted, geoadd places 13.4 38.1 a 15.1 37.5 b
+            geosearchstore near places frommember a byradius 900 km storedist, zunionstore all 2 ranked places
+            zrangestore some all 0 2, zmpop 1 some min, zremrangebylex some [a [a
             select 1, set other 1, flushdb""";
 
     /// Stores an expiry that the rise of the feature level converts.

@@ -155,6 +155,10 @@ class TeamDataTest {
         assertThat(redis(
                         team,
                         "SET TEAM:main " + name,
+"HSETEX TEAM:fields EXAT 4000000000 FIELDS 1 " + name + " 1",
+"HSETEX TEAM:fields EX 86400 FIELDS 1 brief 1",
+"SETRANGE TEAM:bits 5000 " + name,
+"CONFIG SET notify-keyspace-events Ex",
                         "HSET TEAM:hash " + name + " 1",
                         "RPUSH TEAM:list " + name,
                         "ZADD TEAM:" + name + " 1 a",
@@ -193,6 +197,10 @@ class TeamDataTest {
         seen.add(redis(
                 "shop",
                 "GET TEAM:main",
+"HKEYS TEAM:fields",
+"HEXPIRETIME TEAM:fields FIELDS 2 old new",
+"GETRANGE TEAM:bits 5000 -1",
+"CONFIG GET notify-keyspace-events",
                 "HGETALL TEAM:hash",
                 "LRANGE TEAM:list 0 -1",
                 "SMEMBERS TEAM:set",

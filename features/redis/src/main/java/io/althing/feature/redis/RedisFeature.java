@@ -67,7 +67,8 @@ public final class RedisFeature implements Feature {
     @Override
     public TeamRows teamRows(StateMachineModule machine) {
         return TeamRows.of()
-                .named("redis/keys/{name}", "keys", "fields", "items", "members", "scores")
+                .named("redis/keys/{name}", "keys", "fields", "items", "members", "scores", "field-expiries")
+.named("redis/keys/{team}:", "notifications")
                 .transientRows("messages")
                 .shared("removals", "team-removals", "scripts", "conversion");
     }

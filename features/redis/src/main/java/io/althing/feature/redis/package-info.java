@@ -1,9 +1,10 @@
-/// The Redis feature: replicated Redis keys, Lua scripts and published messages, for locks and
-/// counters. It is not meant as a cache.
+/// The Redis feature: replicated Redis keys, Lua scripts and published messages, for locks,
+/// counters, sessions and tokens. Keys are never evicted.
 ///
 /// **Data.** Each key is one row with its type, its expiry and, for a string, its text. The
 /// elements of hashes, lists, sets and sorted sets are rows of their own. Scripts are stored too,
-/// so a client loads a script only once for the whole cluster.
+/// so a client loads a script only once for the whole cluster. Keyspace notifications are stored
+/// like published messages.
 ///
 /// **Flow.** The Redis protocol sends a command, or all commands of a `MULTI` transaction, as one
 /// operation through the Raft log. Every member executes the operation, including any Lua script,

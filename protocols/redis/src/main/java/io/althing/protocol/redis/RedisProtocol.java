@@ -22,7 +22,7 @@ record RedisProtocol(RedisEnvironment environment) implements Protocol {
 
     private List<ChannelHandler> handlers(ClientConnection client) {
         return List.of(
-                new RespDecoder(),
+                new RespDecoder(environment.requestBytesMax()),
                 NettyChannels.initializer(
                         channel -> channel.pipeline().addLast(new RedisConnection(environment, client, channel))));
     }

@@ -1,5 +1,6 @@
 package io.althing.feature.redis.service;
 
+import io.althing.feature.redis.state.data.StringBytes;
 import io.althing.api.v1.GetRedisKeyRequest;
 import io.althing.api.v1.GetRedisKeyResponse;
 import io.althing.api.v1.ListRedisKeysRequest;
@@ -56,8 +57,10 @@ record RedisKeyBrowser(KeyspaceView keys) {
             throw ErrorKind.NOT_FOUND.because("there is no such key: it may have expired");
         }
         var response = GetRedisKeyResponse.newBuilder().setKey(summary(key, value));
-        if (value.type() == RedisValue.Type.STRING) {
-            return response.addElements(element(Bytes.EMPTY, value.text())).build();
+        if (value.type().isString()) {
+            // Of a larger bitmap, only the beginning is shown.
+            Bytes text = new StringBytes(RedisDatabase.forRead(keys, key.database()), key, value).copy(0, Math.min(value.stringLength(), PAGE_BYTES_MAX));
+            return response.addElements(element(Bytes.EMPTY, text)).build();
         }
         Slice<?, ?> all = value.type() == RedisValue.Type.ZSET
                 ? RedisTables.RANKS.where(key)
@@ -94,8 +97,7 @@ record RedisKeyBrowser(KeyspaceView keys) {
     }
 
     private RedisKeySummary summary(RedisKey key, RedisValue value) {
-        int size = value.type() == RedisValue.Type.STRING
-                ? value.text().length()
+        int size = value.type().isString() ? value.stringLength()
                 : RedisTables.elementsOf(key, value.type()).count(keys);
         return RedisKeySummary.newBuilder()
                 .setName(ByteStrings.toByteString(key.name()))

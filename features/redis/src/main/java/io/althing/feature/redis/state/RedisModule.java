@@ -1,5 +1,7 @@
 package io.althing.feature.redis.state;
 
+import io.althing.feature.redis.state.data.FieldExpiries;
+import static io.althing.feature.redis.state.data.RedisTables.FIELD_EXPIRIES;
 import static io.althing.feature.redis.state.data.RedisTables.FIELDS;
 import static io.althing.feature.redis.state.data.RedisTables.ITEMS;
 import static io.althing.feature.redis.state.data.RedisTables.KEYS;
@@ -47,10 +49,14 @@ public final class RedisModule extends TypedStateMachine<RedisOperation> {
     @Override
     protected ModuleResponse execute(RedisOperation operation, Workspace keys) {
         return switch (operation) {
-            case RedisOperation.Execute execute -> run(execute, RedisDatabase.forOperation(keys, execute.database()));
+            case RedisOperation.Execute execute -> {
+                var database = RedisDatabase.forOperation(keys, execute.database());
+                yield run(execute, database, () -> database.finish(keys.isGrowthLimited() && takesSpace(execute)));
+            }
             case RedisOperation.RemoveExpired _ -> {
                 var database = RedisDatabase.forOperation(keys, 0);
                 Expiries.runDue(keys, REMOVED_TOGETHER_MAX, expiry -> database.find(expiry.key()));
+database.finish(false);
                 yield new RedisResult(true, List.of(), keys.revision(), List.of());
             }
         };
@@ -70,17 +76,18 @@ public final class RedisModule extends TypedStateMachine<RedisOperation> {
     ///     the exact time, or touch a key that has expired or is about to
     public static @Nullable RedisResult read(RedisOperation.Execute operation, KeyspaceView keys, ClusterTime now) {
         try {
-            return run(operation, RedisDatabase.forRead(keys.at(now), operation.database()));
-        } catch (RedisDatabase.NeedsLog _) {
+            return run(operation, RedisDatabase.forRead(keys.at(now), operation.database()), () -> {}); } catch (RedisDatabase.NeedsLog _) {
             return null;
         }
     }
 
-    private static RedisResult run(RedisOperation.Execute operation, RedisDatabase database) {
+    /// @param finish makes the last changes, before the result takes the revision
+    private static RedisResult run(RedisOperation.Execute operation, RedisDatabase database, Runnable finish) {
         for (var watched : operation.watched()) {
             if (database.revisionOf(RedisKey.of(watched.database(), watched.name()), watched.isOfTeam())
                     > watched.revision()) {
-                return new RedisResult(false, List.of(), database.keys().revision(), List.of());
+                finish.run();
+return new RedisResult(false, List.of(), database.keys().revision(), List.of());
             }
         }
         if (operation.isTracked()) {
@@ -100,7 +107,8 @@ public final class RedisModule extends TypedStateMachine<RedisOperation> {
             // entry until it has applied the last.
             database.keys().budget().write(bytes);
         }
-        return new RedisResult(true, replies, database.keys().revision(), database.uses());
+        finish.run();
+return new RedisResult(true, replies, database.keys().revision(), database.uses());
     }
 
     @Override
@@ -143,7 +151,13 @@ public final class RedisModule extends TypedStateMachine<RedisOperation> {
             if (hasGap || (count == 0) != (value.type() == RedisValue.Type.STRING)) {
                 throw new IllegalStateException("the elements of " + key + " do not fit " + value);
             }
+            if (keys.featureLevel() >= FeatureLevel.THIRD && !value.equals(FieldExpiries.withEarliest(keys, key, value))) {
+                throw new IllegalStateException("the expiries of the fields of " + key + " do not fit " + value);
+            }
             elements += count;
+        }
+        if (!FIELD_EXPIRIES.all().scan(keys).allMatch(row -> FIELDS.contains(keys, row.key()))) {
+            throw new IllegalStateException("redis has the expiry of a field that does not exist");
         }
         if (elements
                 != (long) FIELDS.all().count(keys)

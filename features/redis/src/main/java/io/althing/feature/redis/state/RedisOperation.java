@@ -3,7 +3,7 @@ package io.althing.feature.redis.state;
 import io.althing.feature.redis.state.command.RedisCommand;
 import io.althing.feature.redis.state.command.RedisCommands;
 import io.althing.feature.redis.state.command.RedisWords;
-import io.althing.feature.redis.state.command.SubscriberCount;
+import io.althing.feature.redis.state.data.SubscriberCount;
 import io.althing.feature.redis.state.data.RedisDatabase;
 import io.althing.feature.redis.state.data.RedisRights;
 import io.althing.platform.encoding.Since;

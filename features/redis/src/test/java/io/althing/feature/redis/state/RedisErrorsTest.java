@@ -1,5 +1,6 @@
 package io.althing.feature.redis.state;
 
+import io.althing.store.cluster.FeatureLevel;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -19,11 +20,11 @@ class RedisErrorsTest {
     }
 
     @Test
-    void onlyACommandOfACacheGetsMoreThanTheErrorOfRedis() {
-        assertThatThrownBy(() -> RedisCommands.of(words("XADD", "s")))
+    void onlyACommandOfStreamsGetsMoreThanTheErrorOfRedis() {
+        assertThatThrownBy(() -> RedisCommands.of(words("XADD", "s"), FeatureLevel.THIRD))
                 .hasMessageStartingWith("ERR unknown command 'XADD', with args beginning with: 's' ")
-                .hasMessageContaining("no cache");
-        assertThatThrownBy(() -> RedisCommands.of(words("EAT", "s")))
+                .hasMessageContaining("no streams");
+        assertThatThrownBy(() -> RedisCommands.of(words("EAT", "s"), FeatureLevel.THIRD))
                 .hasMessage("ERR unknown command 'EAT', with args beginning with: 's' ");
     }
 
@@ -36,7 +37,7 @@ class RedisErrorsTest {
     @Test
     void aRefusalNamesTheKeyThatTheClientHasSent() {
         RedisWords set = words("SET", "test1", "v");
-        assertThatThrownBy(() -> RedisExecution.requireKeys(new RedisRights(List.of()), RedisCommands.of(set), set))
+        assertThatThrownBy(() -> RedisExecution.requireKeys(new RedisRights(List.of()), RedisCommands.of(set, FeatureLevel.THIRD), set))
                 .hasMessageEndingWith("READWRITE on redis/keys/test1");
     }
 }

@@ -2,7 +2,7 @@ package io.althing.feature.redis.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.feature.redis.state.command.RedisGlob;
+import io.althing.feature.redis.state.data.RedisGlob;
 import io.althing.feature.redis.state.command.RedisNumbers;
 import io.althing.feature.redis.state.command.RedisWords;
 import io.althing.feature.redis.state.data.RedisRights;

@@ -1,9 +1,11 @@
 package io.althing.protocol.redis.channel;
 
+import java.util.ArrayList;
+import io.althing.feature.redis.state.data.RedisRights;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.feature.redis.state.RedisModule;
 import io.althing.feature.redis.state.RedisOperation;
-import io.althing.feature.redis.state.command.RedisGlob;
+import io.althing.feature.redis.state.data.RedisGlob;
 import io.althing.feature.redis.state.data.RedisTables;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.read.ChangeFeed;
@@ -27,7 +29,10 @@ import org.jspecify.annotations.Nullable;
 /// Follows the published messages in the replicated state, and delivers them in order to the
 /// subscribers on this member. Thread-safe.
 public final class ChannelHub implements ChangeFeed.Listener, AutoCloseable {
-    /// The most steps for matching one pattern against one channel name. A typical match takes the
+    private static final String KEYSPACE = "__keyspace@";
+private static final String KEYEVENT = "__keyevent@";
+
+/// The most steps for matching one pattern against one channel name. A typical match takes the
     /// sum of both lengths, but the worst case takes their product.
     private static final long PATTERN_STEPS_MAX = 2_000;
 
@@ -62,7 +67,9 @@ public final class ChannelHub implements ChangeFeed.Listener, AutoCloseable {
         /// Returns the name of the subscriber's user, or an empty string if there is none.
         String user();
 
-        boolean mayRead(Bytes channel);
+        /// Returns whether the user may read a message. That depends on its key if the message is a
+        /// keyspace notification, and otherwise on its channel.
+        boolean mayRead(RedisTables.Published message);
     }
 
     /// The subscriptions of one team, or those of all users outside of the teams. They are kept
@@ -78,9 +85,9 @@ public final class ChannelHub implements ChangeFeed.Listener, AutoCloseable {
             return interest.isPattern ? patterns : channels;
         }
 
-        /// Returns no patterns if none of their receivers may read the channel.
-        Map<Bytes, Set<Receiver>> patternsFor(Bytes channel) {
-            return patternCounts.keySet().stream().anyMatch(each -> each.mayRead(channel)) ? patterns : Map.of();
+        /// Returns no patterns if none of their receivers may read the message.
+Map<Bytes, Set<Receiver>> patternsFor(RedisTables.Published message) {
+            return patternCounts.keySet().stream().anyMatch(each -> each.mayRead(message)) ? patterns : Map.of();
         }
     }
 
@@ -144,11 +151,32 @@ public final class ChannelHub implements ChangeFeed.Listener, AutoCloseable {
         var stepsByUser = new HashMap<String, AtomicLong>();
         for (KeyEvent event : events) {
             if (!event.isDelete()) {
-                var message = RedisTables.MESSAGES.rowOf(event.pair()).value();
-                teams.values()
-                        .forEach(team -> deliver(team, message, event.pair().modRevision(), stepsByUser));
+                for (var message : messagesOf(RedisTables.MESSAGES.rowOf(event.pair()).value())) { teams.values().forEach(team -> deliver(team, message, event.pair().modRevision(), stepsByUser)); }
             }
         }
+    }
+
+    /// Returns whether a channel is one of those that carry keyspace notifications.
+    public static boolean isOfNotifications(Bytes channel) {
+        return channel.toString().startsWith(KEYSPACE) || channel.toString().startsWith(KEYEVENT);
+    }
+
+    /// Returns the messages of a stored row. A message for a notification lists that notification.
+    private static List<RedisTables.Published> messagesOf(RedisTables.Published row) {
+        if (row.notifications().isEmpty()) {
+            return List.of(row);
+        }
+        var messages = new ArrayList<RedisTables.Published>();
+        for (var each : row.notifications()) {
+            Bytes event = Bytes.utf8(each.event());
+            if (each.isKeyspace()) {
+                messages.add(new RedisTables.Published(RedisRights.keyOf(KEYSPACE + each.database() + "__:", each.key()), event, List.of(each)));
+            }
+            if (each.isKeyevent()) {
+                messages.add(new RedisTables.Published(Bytes.utf8(KEYEVENT + each.database() + "__:" + each.event()), each.key(), List.of(each)));
+            }
+        }
+        return messages;
     }
 
     /// Passes a message to the subscribers at this member.
@@ -160,7 +188,7 @@ public final class ChannelHub implements ChangeFeed.Listener, AutoCloseable {
             TeamSubscriptions team, RedisTables.Published message, long revision, Map<String, AtomicLong> stepsByUser) {
         var exact = new Interest(false, message.channel());
         team.channels.getOrDefault(message.channel(), Set.of()).forEach(each -> each.receive(exact, message, revision));
-        var patterns = revision == Long.MAX_VALUE ? team.patterns : team.patternsFor(message.channel());
+        var patterns = revision == Long.MAX_VALUE ? team.patterns : team.patternsFor(message);
         patterns.forEach((pattern, receivers) -> {
             AtomicLong steps = stepCounterOf(receivers, stepsByUser);
             try {
@@ -224,7 +252,7 @@ public final class ChannelHub implements ChangeFeed.Listener, AutoCloseable {
         LongConsumer steps = limitedSteps();
         try {
             for (TeamSubscriptions team : teams.values()) {
-                for (var pattern : team.patternsFor(channel).entrySet()) {
+                for (var pattern : team.patternsFor(new RedisTables.Published(channel, Bytes.EMPTY)).entrySet()) {
                     count += RedisGlob.matches(pattern.getKey(), channel, steps)
                             ? pattern.getValue().size()
                             : 0;

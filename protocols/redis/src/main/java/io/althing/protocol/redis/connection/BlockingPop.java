@@ -1,5 +1,6 @@
 package io.althing.protocol.redis.connection;
 
+import java.util.Set;
 import io.althing.feature.redis.state.RedisOperation;
 import io.althing.feature.redis.state.command.RedisCommands;
 import io.althing.feature.redis.state.command.RedisReplies;
@@ -12,11 +13,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Executes one `BLPOP` or `BRPOP` outside of a transaction. The state machine never blocks, so
-/// this class retries the command after each push to one of its lists. Use it only on the event
-/// loop of its connection.
+/// Executes one blocking command, such as `BLPOP`, outside of a transaction. The state machine never
+/// blocks, so this class retries the command whenever one of its keys gets an element. Use it only
+/// on the event loop of its connection.
 final class BlockingPop {
-    private final RedisSession session;
+    private static final Set<String> NAMES = Set.of("blpop", "brpop", "blmpop", "blmove", "brpoplpush", "bzpopmin", "bzpopmax", "bzmpop");
+
+private final RedisSession session;
     private final RedisConnection connection;
     private final RedisWords words;
     private final long startNanos = System.nanoTime();
@@ -33,7 +36,7 @@ final class BlockingPop {
     }
 
     static boolean isOne(RedisWords words) {
-        return words.name().equals("blpop") || words.name().equals("brpop");
+        return NAMES.contains(words.name());
     }
 
     PlannedReply attempt() {
@@ -43,13 +46,14 @@ final class BlockingPop {
         }
         // Start waiting before the attempt, so that a push right after the attempt is not missed.
         CompletableFuture<Boolean> next =
-                session.environment.listWaiters.nextPush(RedisCommands.of(words).keysOf(words).stream()
+                session.environment.listWaiters.nextPush(RedisCommands.of(words, session.featureLevel()).keysOf(words).stream()
                         .map(name -> RedisKey.of(session.database, name))
                         .toList());
         push = next;
         var pop = new PlannedReply.Awaited(
                 RedisOperation.Execute.of(session.database, words, session.rights()),
-                result -> result.replies().getFirst());
+                // Inside a transaction, the commands that move an element have another kind of null.
+result -> result.replies().getFirst().equals(RedisReplies.NULL) ? RedisReplies.NULL_ARRAY : result.replies().getFirst());
         return new PlannedReply.Deferred(new OperationGroups(session.environment)
                 .execute(connection, session.caller(), List.of(pop))
                 .thenApply(replies -> () -> answerOrWait(replies.getFirst(), next)));

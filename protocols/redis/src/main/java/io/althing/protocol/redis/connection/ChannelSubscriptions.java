@@ -88,14 +88,19 @@ final class ChannelSubscriptions implements ChannelHub.Receiver {
     }
 
     @Override
-    public boolean mayRead(Bytes channel) {
+    public boolean mayRead(RedisTables.Published message) {
+        return message.notifications().isEmpty() ? mayRead(message.channel()) : session.rights().allows(RedisRights.KEYS, message.notifications().getFirst().key(), false);
+    }
+
+    private boolean mayRead(Bytes channel) {
         return session.rights().allows(RedisRights.CHANNELS, channel, false);
     }
 
     /// Returns whether the user may have this subscription. A pattern needs no permission, because
-    /// it only receives messages from channels that the user may read.
-    private boolean isAllowed(Interest interest) {
-        return interest.isPattern() || SentinelView.isNewsChannel(interest.name()) || mayRead(interest.name());
+    /// it only receives messages from channels that the user may read. Neither does a channel of
+    /// notifications, which delivers only the events of keys that the user may read.
+private boolean isAllowed(Interest interest) {
+        return interest.isPattern() || SentinelView.isNewsChannel(interest.name()) || mayRead(interest.name()) || ChannelHub.isOfNotifications(interest.name());
     }
 
     boolean areAllowed() {
@@ -219,6 +224,10 @@ final class ChannelSubscriptions implements ChannelHub.Receiver {
 
     @Override
     public void receive(Interest interest, RedisTables.Published message, long revision) {
+        // All teams share the channels of notifications, so the events of others must not even be queued.
+        if (!message.notifications().isEmpty() && !mayRead(message)) {
+            return;
+        }
         FairSlots allQueued = session.environment.queuedMessages;
         String owner = user();
         if (isDropped
@@ -234,7 +243,7 @@ final class ChannelSubscriptions implements ChannelHub.Receiver {
             queued.decrementAndGet();
             allQueued.release(owner);
             boolean isWanted = revision > revisions.getOrDefault(interest, Long.MAX_VALUE);
-            if (isWanted && (revision == Long.MAX_VALUE || mayRead(message.channel()))) {
+            if (isWanted && (revision == Long.MAX_VALUE || mayRead(message))) {
                 Bytes payload = revision == Long.MAX_VALUE && message.channel().equals(SentinelView.SWITCH_CHANNEL)
                         ? session.environment.sentinel.switchMessage(message.payload(), connection.route())
                         : message.payload();

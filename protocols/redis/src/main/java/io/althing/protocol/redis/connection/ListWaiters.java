@@ -1,5 +1,7 @@
 package io.althing.protocol.redis.connection;
 
+import io.althing.store.data.KeyRange;
+import io.althing.store.data.Bytes;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.feature.redis.state.RedisModule;
 import io.althing.feature.redis.state.data.RedisKey;
@@ -16,7 +18,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// Wakes up the clients of this member that are blocked until a list gets an element. Thread-safe.
+/// Wakes up the clients of this member that are blocked until a list or a sorted set gets an
+/// element. Thread-safe.
 final class ListWaiters implements ChangeFeed.Listener, AutoCloseable {
     private final ProtocolContext context;
     private final Map<RedisKey, Set<CompletableFuture<Boolean>>> waiters = new ConcurrentHashMap<>();
@@ -37,11 +40,12 @@ final class ListWaiters implements ChangeFeed.Listener, AutoCloseable {
             waiters.computeIfAbsent(list, _ -> ConcurrentHashMap.newKeySet()).add(push);
         }
         if (feed == null) {
+// The tables of list items and of scores are neighbours, so one range covers both.
             StoreView store = context.member().store();
             feed = new ChangeFeed(
                     store.watches(RedisModule.NUMBER),
                     context.watchExecutor(),
-                    RedisTables.ITEMS.all().range(),
+                    new KeyRange(RedisTables.ITEMS.all().range().from(), RedisTables.SCORES.all().range().to()),
                     store.revision() + 1,
                     this);
         }
@@ -60,10 +64,16 @@ final class ListWaiters implements ChangeFeed.Listener, AutoCloseable {
     public void changed(List<KeyEvent> events) {
         for (KeyEvent event : events) {
             if (!event.isDelete() && !waiters.isEmpty()) {
-                wake(waiters.getOrDefault(
-                        RedisTables.ITEMS.keyOf(event.pair().key()).key(), Set.of()));
+                Bytes row = event.pair().key();
+                RedisKey key = RedisTables.ITEMS.all().range().contains(row) ? RedisTables.ITEMS.keyOf(row).key() : RedisTables.SCORES.keyOf(row).key();
+                wake(waiters.getOrDefault(key, Set.of()));
             }
         }
+    }
+
+    /// Returns the number of waiting clients.
+    long count() {
+        return waiters.values().stream().flatMap(Set::stream).distinct().count();
     }
 
     private static void wake(Set<CompletableFuture<Boolean>> pushes) {

@@ -40,14 +40,13 @@ record OperationGroups(RedisEnvironment environment) {
                 return write(connection, caller, group);
             }
         }
-        // A standby answers as a replica of Redis does. A retired primary does not, because its data stays old.
-        boolean isReplica = environment.context.member().store().sites().isStandby();
+        
         return environment
                 .state
                 .read(
                         caller,
                         ReadPermission.ANY_USER,
-                        isReplica ? Consistency.SERIALIZABLE : Consistency.LINEARIZABLE,
+                        environment.consistency(),
                         keys -> read(caller, group, keys))
                 .exceptionally(failure -> Collections.nCopies(group.size(), failed(failure, false)))
                 .thenCompose(replies -> replies.isEmpty()
@@ -133,7 +132,10 @@ record OperationGroups(RedisEnvironment environment) {
 
     private RedisReply replyTo(Awaited awaited, CommandResult result) {
         try {
-            return result instanceof CommandResult.Failed(var _, var failure)
+            if (result instanceof CommandResult.Failed(var _, var failure) && failure == CommandResult.Failure.FEATURE_FULL) {
+environment.quotaRefusals.report();
+}
+return result instanceof CommandResult.Failed(var _, var failure)
                     ? failed(RequestErrors.of(failure), true)
                     : awaited.reply().apply((RedisResult)
                             ModuleRequests.accepted(((CommandResult.ModuleResult) result).response()));

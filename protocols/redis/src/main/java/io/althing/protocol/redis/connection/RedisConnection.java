@@ -67,6 +67,10 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
 
     private final ArrayDeque<RedisWords> waiting = new ArrayDeque<>();
     private final ArrayDeque<PlannedReply> group = new ArrayDeque<>();
+    /// The names of the commands in `group`, in the same order.
+    private final ArrayDeque<String> names = new ArrayDeque<>();
+
+    private long groupStartNanos;
     private long waitingBytes;
     private long groupBytes;
 
@@ -112,6 +116,7 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext context, Object message) {
         if (message instanceof RedisWords words && channel.isActive() && !isClosing) {
             waiting.add(words);
+environment.statistics.inputBytes.add(RespDecoder.sizeOf(words));
             waitingBytes += RedisSession.sizeOf(words);
         } else if (message instanceof RespDecoder.Malformed(var reply)) {
             protocolError = reply;
@@ -135,7 +140,8 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
             switch (group.element()) {
                 case PlannedReply.Known(var reply) -> {
                     group.remove();
-                    // A blocking pop runs alone, so any reply ends it, and its memory is no longer counted.
+                    count(reply);
+// A blocking pop runs alone, so any reply ends it, and its memory is no longer counted.
                     session.stopWaiting();
                     if (reply instanceof RedisReply.Failure(var text) && text.contains("NOPERM ")) {
                         session.client.refused("redis command");
@@ -144,7 +150,8 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
                 }
                 case PlannedReply.Pushed(var messages) -> {
                     group.remove();
-                    messages.forEach(encoder()::push);
+                    count(RedisReply.OK);
+messages.forEach(encoder()::push);
                 }
                 case PlannedReply.Deferred(var next) ->
                     await(next, planned -> {
@@ -179,6 +186,10 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
         heldBytes = bytes;
     }
 
+    private void count(RedisReply reply) {
+        environment.statistics.count(Objects.requireNonNullElse(names.poll(), ""), System.nanoTime() - groupStartNanos, reply);
+    }
+
     /// Returns whether the next reply is ready. A ready reply is written even if the client does
     /// not read, because the server only counts the memory of written replies.
     private boolean hasReply() {
@@ -197,8 +208,8 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
             return false;
         }
         long commandsMax = Math.clamp(meter.batchMax(), 1, GROUP_COMMANDS_MAX);
-        long bytes = 0;
-        while (!isClosing && !waiting.isEmpty() && group.size() < commandsMax) {
+        groupStartNanos = System.nanoTime();
+long bytes = 0; while (!isClosing && !waiting.isEmpty() && group.size() < commandsMax) {
             RedisWords words = waiting.element();
             boolean isAlone = RedisSession.needsOwnGroup(words);
             bytes += session.plannedBytes(words);
@@ -207,7 +218,8 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
             }
             groupBytes = bytes;
             waitingBytes -= RedisSession.sizeOf(waiting.remove());
-            environment.commands.increment();
+            environment.statistics.commands.increment();
+names.add(words.name());
             group.add(RedisSession.orError(() -> session.plan(words)));
             if (environment.isDraining) {
                 closeAfterReplies();
@@ -279,6 +291,7 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
         ByteBuf full = output;
         output = null;
         if (full != null) {
+environment.statistics.outputBytes.add(full.readableBytes());
             Channels.logFailure(channel.writeAndFlush(full, channel.voidPromise()));
         }
     }
@@ -339,7 +352,11 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
         });
     }
 
-    /// Returns the client's address and port. Thread-safe.
+    int localPort() {
+return channel.localAddress() instanceof InetSocketAddress address ? address.getPort() : 0;
+}
+
+/// Returns the client's address and port. Thread-safe.
     String remoteAddress() {
         return NettyChannels.clientAddress(channel) instanceof InetSocketAddress address
                 ? address.getHostString() + ":" + address.getPort()

@@ -1,5 +1,8 @@
 package io.althing.protocol.redis.connection;
 
+import io.althing.platform.read.Consistency;
+import java.util.UUID;
+import io.althing.store.data.Limit;
 import io.althing.feature.redis.state.RedisModule;
 import io.althing.feature.redis.state.RedisOperation;
 import io.althing.feature.redis.state.command.RedisCommands;
@@ -30,6 +33,12 @@ import java.util.stream.Stream;
 public final class RedisEnvironment implements AutoCloseable {
     private static final long LEADER_CHECK_MILLIS = 100;
 
+    /// A command always has space for a string of the maximum size, and for its key.
+    private static final int REQUEST_BYTES_MIN = (1 << 20) + (64 << 10);
+
+    @Limit(of = "command or transaction, however high `--max-request-bytes` is", per = Limit.Per.REQUEST, unit = Limit.Unit.BYTES)
+    private static final int REQUEST_BYTES_MAX = 16 << 20;
+
     final ProtocolContext context;
     final StateAccess<RedisOperation> state;
     final ClientAuthentication authentication;
@@ -42,7 +51,11 @@ public final class RedisEnvironment implements AutoCloseable {
     final FairSlots queuedMessages = new FairSlots(ChannelSubscriptions.ALL_QUEUED_MAX);
     final long startNanos = System.nanoTime();
 
-    final LongAdder commands = new LongAdder();
+    /// Identifies this run of the member with 40 hexadecimal digits, as Redis does.
+final String runId = (UUID.randomUUID() + "" + UUID.randomUUID()).replace("-", "").substring(0, 40);
+
+final CommandStatistics statistics = new CommandStatistics();
+final QuotaRefusals quotaRefusals = new QuotaRefusals();
     final LongAdder messages = new LongAdder();
     final LongAdder droppedSubscribers = new LongAdder();
     final LongAdder unavailable = new LongAdder();
@@ -78,6 +91,7 @@ public final class RedisEnvironment implements AutoCloseable {
     /// otherwise wait in vain, and clients only ask the Sentinels for another member after a
     /// disconnect.
     private void checkLeader() {
+statistics.sample();
         if (!connections.isEmpty()) {
             sentinel.update();
             boolean isCutOff = sentinel.isCutOff();
@@ -96,13 +110,24 @@ public final class RedisEnvironment implements AutoCloseable {
         return all;
     }
 
+    /// Returns the consistency of reads. A standby answers as a replica of Redis does. A retired
+    /// primary does not, because its data stays old.
+    Consistency consistency() {
+        return context.member().store().sites().isStandby() ? Consistency.SERIALIZABLE : Consistency.LINEARIZABLE;
+    }
+
+    /// Returns the maximum size of a command, and of all commands of a transaction.
+    public int requestBytesMax() {
+        return Math.clamp(context.options().requestBytesMax(), REQUEST_BYTES_MIN, REQUEST_BYTES_MAX);
+    }
+
     public long unavailableCount() {
         return unavailable.sum();
     }
 
     public void writeMetrics(PrometheusText out) {
-        out.counter("althing_redis_commands_total", "Commands of Redis' clients.")
-                .sample(commands.sum());
+        out.counter("althing_redis_commands_total", "Commands of Redis' clients.").sample(statistics.commands.sum());
+out.counter("althing_redis_quota_refusals_total", "Writes that were refused because Redis' keys have reached their quota.").sample(quotaRefusals.count());
         out.counter("althing_redis_messages_total", "Published messages that were sent to subscribers at this member.")
                 .sample(messages.sum());
         out.counter(

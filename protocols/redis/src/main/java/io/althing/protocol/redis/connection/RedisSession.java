@@ -1,5 +1,6 @@
 package io.althing.protocol.redis.connection;
 
+import io.althing.protocol.redis.wire.RespDecoder;
 import static io.althing.feature.redis.state.command.RedisReplies.OK;
 import static io.althing.feature.redis.state.command.RedisReplies.array;
 import static io.althing.feature.redis.state.command.RedisReplies.bulk;
@@ -101,7 +102,11 @@ final class RedisSession {
         return transaction.sizeBytes() + subscriptions.sizeBytes() + tracking.sizeBytes();
     }
 
-    AuthState auth() {
+    int featureLevel() {
+return environment.context.member().store().membership().featureLevel();
+}
+
+AuthState auth() {
         return environment.context.member().store().auth();
     }
 
@@ -185,7 +190,7 @@ final class RedisSession {
 
     /// Describes this connection as the holder of a lock. Feature level 1 cannot store that.
     private String description() {
-        if (environment.context.member().store().membership().featureLevel() < FeatureLevel.SECOND) {
+        if (featureLevel() < FeatureLevel.SECOND) {
             return "";
         }
         Caller caller = caller();
@@ -215,7 +220,7 @@ final class RedisSession {
         return switch (label) {
             case "ping" -> new Known(ping(words));
             case "echo" -> new Known(bulk(words.get(1)));
-            case "select" -> ok(() -> database = words.database(1));
+            case "select" -> ok(() -> database = words.database(1, featureLevel()));
             case "unwatch" -> ok(transaction::reset);
             case "publish" ->
                 awaited(
@@ -228,7 +233,7 @@ final class RedisSession {
                         RedisOperation.Execute.of(database, words, rights()),
                         result -> result.replies().getFirst(),
                         !environment.hub.isEmpty());
-            case "srandmember" ->
+            case "srandmember", "hrandfield", "zrandmember", "randomkey" ->
                 new PlannedReply.Awaited(
                         RedisOperation.Execute.of(database, words, rights())
                                 .withSeed(ThreadLocalRandom.current().nextInt()),
@@ -237,7 +242,7 @@ final class RedisSession {
         };
     }
 
-    /// Cancels a `BLPOP` or `BRPOP` if it is still waiting, and forgets it.
+    /// Cancels a blocking command if it is still waiting, and forgets it.
     void stopWaiting() {
         if (lastPop != null) {
             lastPop.abandon();
@@ -251,7 +256,11 @@ final class RedisSession {
             // body.
             connection.closeAfterReplies();
         }
-        RedisCommand stored = own == null ? RedisCommands.of(words) : null;
+        if (words.equals(RespDecoder.TOO_LARGE)) {
+            throw new CommandException("ERR a command can have at most " + environment.requestBytesMax()
+                    + " bytes, so nothing has changed: send less data at once, or raise --max-request-bytes");
+        }
+        RedisCommand stored = own == null ? RedisCommands.of(words, featureLevel()) : null;
         if (own != null && !words.fits(own.arity)) {
             throw CommandException.arity(label);
         }
@@ -293,9 +302,9 @@ final class RedisSession {
             case SUBSCRIBE, PSUBSCRIBE -> subscriptions.subscribe(words, command == MemberCommand.PSUBSCRIBE);
             case UNSUBSCRIBE, PUNSUBSCRIBE -> subscriptions.unsubscribe(words, command == MemberCommand.PUNSUBSCRIBE);
             case PUBSUB -> new Known(subscriptions.describe(words));
-            case INFO -> server.info(words);
+            case INFO -> server.info(words, connection.localPort());
             case COMMAND -> new Known(ServerCommands.command(words));
-            case CONFIG -> new Known(ServerCommands.config(words));
+            case CONFIG -> server.config(words);
             case ROLE -> new Known(server.role());
             case WAIT -> new Known(server.replicas(words));
             case SENTINEL -> new Known(environment.sentinel.respond(words, connection.route()));

@@ -63,10 +63,10 @@ final class RedisTransaction {
 
     private void count(RedisWords words) {
         long bytes = sizeBytes + RedisSession.sizeOf(words);
-        if (bytes > RespDecoder.REQUEST_BYTES_MAX) {
+        if (bytes > session.environment.requestBytesMax()) {
             markAborted();
             throw new CommandException("ERR a transaction and its watched keys can have at most "
-                    + RespDecoder.REQUEST_BYTES_MAX + " bytes: split it");
+                    + session.environment.requestBytesMax() + " bytes: split it, or raise --max-request-bytes");
         }
         sizeBytes = bytes;
     }

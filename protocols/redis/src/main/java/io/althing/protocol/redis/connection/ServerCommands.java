@@ -1,5 +1,10 @@
 package io.althing.protocol.redis.connection;
 
+import io.althing.platform.read.ReadPermission;
+import io.althing.store.cluster.FeatureLevel;
+import io.althing.feature.redis.state.RedisOperation;
+import io.althing.feature.redis.state.data.Notifications;
+import java.util.concurrent.CompletableFuture;
 import static io.althing.feature.redis.state.command.RedisReplies.NULL;
 import static io.althing.feature.redis.state.command.RedisReplies.array;
 import static io.althing.feature.redis.state.command.RedisReplies.flag;
@@ -9,7 +14,7 @@ import static io.althing.feature.redis.state.command.RedisReplies.text;
 
 import io.althing.feature.redis.state.command.RedisCommand;
 import io.althing.feature.redis.state.command.RedisCommands;
-import io.althing.feature.redis.state.command.RedisGlob;
+import io.althing.feature.redis.state.data.RedisGlob;
 import io.althing.feature.redis.state.command.RedisReplies;
 import io.althing.feature.redis.state.command.RedisWords;
 import io.althing.feature.redis.state.data.CommandException;
@@ -37,14 +42,16 @@ record ServerCommands(RedisSession session) {
     /// send.
     static final String VERSION = "7.2.4";
 
-    /// The values that `CONFIG GET` returns. They describe the cluster's behaviour in terms of
+    private static final String EVENTS = "notify-keyspace-events";
+
+/// The values that `CONFIG GET` returns. They describe the cluster's behaviour in terms of
     /// Redis' settings.
     private static final SortedMap<String, String> CONFIGURATION = new TreeMap<>(Map.of(
             "appendonly", "yes",
             "appendfsync", "always",
             "databases", Integer.toString(RedisDatabase.COUNT),
             "maxmemory-policy", "noeviction",
-            "notify-keyspace-events", "",
+            EVENTS, "",
             "proto-max-bulk-len", Integer.toString(RedisDatabase.STRING_BYTES_MAX),
             "save", "",
             "timeout", "0"));
@@ -56,53 +63,13 @@ record ServerCommands(RedisSession session) {
         return new RedisReply.Verbatim(Bytes.utf8(text));
     }
 
-    PlannedReply info(RedisWords words) {
-        int databases = session.rights().allowsAllKeys(false) ? RedisDatabase.COUNT : 0;
-        return new PlannedReply.Deferred(session.environment
-                .context
-                .cacheFirstReads()
-                .read(session.caller(), () -> keyCounts(databases))
-                .handle((counts, failure) -> () -> new PlannedReply.Known(
-                        failure == null ? info(words, counts) : RedisFailures.replyTo(failure, false))));
+    PlannedReply info(RedisWords words, int port) {
+        var info = new ServerInfo(session.environment, session.rights().allowsAllKeys(false), port);
+        return deferred(session.environment.context.cacheFirstReads().read(session.caller(), () -> verbatim(info.text(words))));
     }
 
-    private RedisReply info(RedisWords words, List<String> keyCounts) {
-        Set<String> wanted =
-                IntStream.range(1, words.size()).mapToObj(words::option).collect(Collectors.toSet());
-        boolean isAll =
-                wanted.isEmpty() || Stream.of("all", "default", "everything").anyMatch(wanted::contains);
-        return verbatim(sections(keyCounts).stream()
-                .filter(lines -> isAll || wanted.contains(lines.getFirst().toLowerCase(Locale.ROOT)))
-                .map(lines -> "# " + String.join("\r\n", lines) + "\r\n")
-                .collect(Collectors.joining("\r\n")));
-    }
-
-    /// Returns the sections of `INFO`. Each list has the section's name, followed by its lines.
-    private List<List<String>> sections(List<String> keyCounts) {
-        RedisEnvironment environment = session.environment;
-        Member member = environment.context.member();
-        return List.of(
-                List.of(
-                        "Server",
-                        "redis_version:" + VERSION,
-                        "server_name:althing",
-                        "redis_mode:standalone",
-                        "althing_member:" + member.status().name(),
-                        "uptime_in_seconds:"
-                                + TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - environment.startNanos)),
-                List.of("Clients", "connected_clients:" + environment.connections.size()),
-                List.of("Memory", "used_memory:" + member.store().memoryBytes(), "maxmemory_policy:noeviction"),
-                List.of("Persistence", "loading:0", "aof_enabled:1"),
-                List.of(
-                        "Stats",
-                        "total_connections_received:" + environment.lastConnectionId.get(),
-                        "total_commands_processed:" + environment.commands.sum(),
-                        "pubsub_channels:" + environment.hub.channelCount(),
-                        "pubsub_patterns:" + environment.hub.patternCount(FairShares.NO_OWNER)),
-                // Report no replicas, because a client that sees replicas waits for them after each lock.
-                List.of("Replication", member.isPrimary() ? "role:master" : "role:slave", "connected_slaves:0"),
-                List.of("Cluster", "cluster_enabled:0"),
-                Stream.concat(Stream.of("Keyspace"), keyCounts.stream()).toList());
+    private static PlannedReply deferred(CompletableFuture<RedisReply> future) {
+        return new PlannedReply.Deferred(future.handle((reply, failure) -> () -> new PlannedReply.Known(failure == null ? reply : RedisFailures.replyTo(failure, false))));
     }
 
     /// Returns the reply to `ROLE`. A standby does not know the port at which its primary serves
@@ -118,18 +85,6 @@ record ServerCommands(RedisSession session) {
         return array(text("slave"), text(primary), integer(0), text("connected"), offset);
     }
 
-    /// Returns a line for each of the first databases that has keys. Reads the store.
-    private List<String> keyCounts(int databases) {
-        return IntStream.range(0, databases)
-                .boxed()
-                .flatMap(index -> {
-                    int count = session.environment.state.readNow(
-                            keys -> RedisTables.KEYS.where(index).count(keys));
-                    return count == 0 ? Stream.empty() : Stream.of("db" + index + ":keys=" + count);
-                })
-                .toList();
-    }
-
     /// Executes `WAIT` without waiting. It returns the number of other members that are guaranteed
     /// to have every acknowledged write on disk.
     RedisReply replicas(RedisWords words) {
@@ -141,22 +96,53 @@ record ServerCommands(RedisSession session) {
                 / 2);
     }
 
-    static RedisReply config(RedisWords words) {
+        PlannedReply config(RedisWords words) {
         if (words.option(1).equals("set")) {
-            throw new CommandException(
-                    "ERR CONFIG SET failed - members are configured with flags: see `althing serve --help`");
+            return setConfig(words);
         }
-        if (!words.option(1).equals("get")) {
-            throw words.unknownSubcommand("GET");
+        if (!words.option(1).equals("get")) { throw words.unknownSubcommand("GET and SET");
         }
         if (words.size() < 3 || words.size() > 2 + CONFIG_PATTERNS_MAX) {
             throw CommandException.arity("config|get");
         }
-        return map(CONFIGURATION.entrySet().stream()
-                .filter(entry -> IntStream.range(2, words.size())
-                        .anyMatch(i ->
-                                RedisGlob.matches(Bytes.utf8(words.option(i)), Bytes.utf8(entry.getKey()), _ -> {})))
-                .flatMap(entry -> Stream.of(text(entry.getKey()), text(entry.getValue()))));
+        // As in Redis, a name that is no pattern appears in the reply as the client has spelled it.
+        var names = new TreeMap<String, String>();
+        for (int i = 2; i < words.size(); i++) {
+            for (String name : CONFIGURATION.keySet()) {
+                if (RedisGlob.matches(Bytes.utf8(words.option(i)), Bytes.utf8(name), _ -> {})) {
+                    names.putIfAbsent(name, name.equals(words.option(i)) ? words.quoted(i) : name);
+                }
+            }
+        }
+        if (!names.containsKey(EVENTS)) {
+            return new PlannedReply.Known(settings(names, ""));
+        }
+        String owner = Notifications.ownerOf(session.auth().teams().ofCaller(session.caller()));
+        return deferred(session.environment.state.read(session.caller(), ReadPermission.ANY_USER, session.environment.consistency(), keys -> settings(names, Notifications.format(Notifications.flagsOf(keys, owner)))));
+    }
+
+    /// @param names the names of the settings, with their spellings for the reply
+    private static RedisReply settings(Map<String, String> names, String events) {
+        return map(names.entrySet().stream().flatMap(name -> Stream.of(text(name.getValue()), text(name.getKey().equals(EVENTS) ? events : CONFIGURATION.getOrDefault(name.getKey(), "")))));
+    }
+
+    /// Executes `CONFIG SET`. The only setting that clients can change is stored in the cluster, so
+    /// it holds at all members, and after a restart.
+    private PlannedReply setConfig(RedisWords words) {
+        words.requireForSubcommand(-4);
+        if (words.size() % 2 != 0) {
+            throw CommandException.syntax();
+        }
+        if (words.size() != 4 || !words.option(2).equals(EVENTS)) {
+            throw new CommandException("ERR CONFIG SET failed - clients can set only " + EVENTS
+                    + ". Members are configured with flags: see `althing serve --help`");
+        }
+        if (session.featureLevel() < FeatureLevel.THIRD) {
+            throw new CommandException("ERR CONFIG SET failed - notifications need feature level 3, which the cluster"
+                    + " reaches when all members are upgraded");
+        }
+        var command = new RedisWords(List.of(Bytes.utf8("althing.events"), words.get(3)));
+        return new PlannedReply.Awaited(RedisOperation.Execute.of(0, command, session.rights()), result -> result.replies().getFirst());
     }
 
     static RedisReply command(RedisWords words) {
@@ -185,23 +171,21 @@ record ServerCommands(RedisSession session) {
             String flag = command.effect() == RedisCommand.Effect.SCRIPT
                     ? "noscript"
                     : command.effect().isWrite() ? "write" : "readonly";
-            return command.lastKey() == RedisCommand.COUNTED
-                    ? describe(name, command.arity(), flag, 0, 0)
-                    : describe(name, command.arity(), flag, command.lastKey(), command.keyStep());
+            return command.lastKey() == 0 ? describe(name, command.arity(), flag, 0, 0, 0) : describe(name, command.arity(), flag, command.firstKey(), command.lastKey(), command.keyStep());
         }
         return MemberCommand.find(name) instanceof MemberCommand own
-                ? describe(name, own.arity, "noscript", 0, 0)
+                ? describe(name, own.arity, "noscript", 0, 0, 0)
                 : NULL;
     }
 
-    private static RedisReply describe(String name, int arity, String flag, int lastKey, int keyStep) {
+    private static RedisReply describe(String name, int arity, String flag, int firstKey, int lastKey, int keyStep) {
         RedisReply none = new RedisReply.SetOf(List.of());
         RedisReply flags = new RedisReply.SetOf(List.of(new RedisReply.Status(flag)));
         return array(
                 text(name),
                 integer(arity),
                 flags,
-                flag(lastKey != 0),
+                integer(firstKey),
                 integer(lastKey),
                 integer(keyStep),
                 none,

@@ -18,14 +18,12 @@ import java.util.List;
 ///
 /// An incomplete command stays in the input buffer, where the server counts its memory.
 public final class RespDecoder extends ByteToMessageDecoder {
-    /// The maximum size of a command. It has space for a string of the maximum size, and for its
-    /// key.
-    @Limit(
-            of = "command, or all commands of a transaction",
-            per = Limit.Per.REQUEST,
-            unit = Limit.Unit.BYTES,
-            beyond = "an error; a single command closes the connection")
-    public static final int REQUEST_BYTES_MAX = (1 << 20) + (64 << 10);
+    /// Is emitted in the place of a command that is too large. The bytes of that command are skipped,
+    /// so that the client gets an error and keeps its connection.
+    public static final RedisWords TOO_LARGE = new RedisWords(List.of(Bytes.utf8("(too large)")));
+
+    /// Redis treats a longer word as invalid input. So do we, and also a command of so many words.
+    private static final int LENGTH_MAX = 512 << 20;
 
     @Limit(of = "inline command", per = Limit.Per.REQUEST, unit = Limit.Unit.BYTES, beyond = "the connection is closed")
     private static final int LINE_BYTES_MAX = 64 << 10;
@@ -38,21 +36,36 @@ public final class RespDecoder extends ByteToMessageDecoder {
     /// Signals input that is not a valid command, and carries the error reply.
     public record Malformed(RedisReply reply) {}
 
-    private boolean isBroken;
+    private final int requestBytesMax;
+private boolean isBroken;
 
     /// How many bytes of the next command have already been checked, counted from the reader index.
     private int checkedBytes;
 
     private long missingWords;
 
+    /// Whether the rest of the current command is discarded.
+    private boolean isSkipping;
+
+    /// The bytes that remain of the word which is being skipped.
+    private long skippedBytes;
+
+    /// @param requestBytesMax the maximum size of a command
+    public RespDecoder(int requestBytesMax) {
+        this.requestBytesMax = requestBytesMax;
+    }
+
     @Override
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
         try {
-            if (!isBroken) {
+            if (isSkipping && !isBroken) {
+skip(in);
+} else if (!isBroken) {
                 List<Bytes> words = in.getByte(in.readerIndex()) == '*' ? readArray(in) : readLine(in);
                 if (!words.isEmpty()) {
-                    out.add(new RedisWords(words));
-                }
+                    out.add(new RedisWords(words)); } else if (isSkipping) {
+out.add(TOO_LARGE);
+}
             }
         } catch (CommandException e) {
             isBroken = true;
@@ -61,6 +74,15 @@ public final class RespDecoder extends ByteToMessageDecoder {
         if (isBroken) {
             in.skipBytes(in.readableBytes());
         }
+    }
+
+    /// Returns about how many bytes a command has on the wire.
+    public static long sizeOf(RedisWords words) {
+        long bytes = 0;
+        for (Bytes word : words.words()) {
+            bytes += WORD_BYTES_MIN + word.length();
+        }
+        return bytes;
     }
 
     static CommandException malformed(String problem) {
@@ -89,19 +111,21 @@ public final class RespDecoder extends ByteToMessageDecoder {
         while (checkedBytes == 0 || missingWords > 0) {
             int at = start + checkedBytes;
             boolean isCount = checkedBytes == 0;
-            if (!isCount && at < in.writerIndex() && in.getByte(at) != '$') {
-                throw malformed("expected '$', got '" + (char) in.getUnsignedByte(at) + "'");
-            }
+            if (!isCount) {
+requireWord(in, at);
+}
             int next = afterHeader(in, at);
             if (next < 0) {
                 return List.of();
             }
             long number = numberOf(in, at, next);
-            if (isCount) {
-                requireSize(number, number * WORD_BYTES_MIN, in.getByte(at));
-                missingWords = number;
-            } else {
-                requireSize(number, number + next - start, in.getByte(at));
+            missingWords = isCount ? number : missingWords;
+            if ((isCount ? number * WORD_BYTES_MIN : number + next - start) > requestBytesMax) {
+                in.readerIndex(next);
+                beginSkipping(isCount ? -1 : number);
+                return List.of();
+            }
+            if (!isCount) {
                 next += (int) number + 2;
                 if (next > in.writerIndex()) {
                     return List.of();
@@ -131,12 +155,36 @@ public final class RespDecoder extends ByteToMessageDecoder {
         return words;
     }
 
-    private static void requireSize(long number, long bytes, byte type) {
-        if (number < 0 && type == '$') {
-            throw malformed(invalidLength(type));
+    private static void requireWord(ByteBuf in, int at) {
+        if (at < in.writerIndex() && in.getByte(at) != '$') {
+            throw malformed("expected '$', got '" + (char) in.getUnsignedByte(at) + "'");
         }
-        if (bytes > REQUEST_BYTES_MAX) {
-            throw malformed(invalidLength(type) + ": a command can have " + REQUEST_BYTES_MAX + " bytes");
+    }
+
+    /// @param length the length of the word whose header has just been read, or -1 for none
+    private void beginSkipping(long length) {
+        isSkipping = true;
+        checkedBytes = 0;
+        if (length >= 0) {
+            skippedBytes = length + 2;
+            missingWords--;
+        }
+    }
+
+    /// Discards one header, or the bytes of a word that have arrived.
+    private void skip(ByteBuf in) {
+        if (skippedBytes > 0) {
+            int count = (int) Math.min(skippedBytes, in.readableBytes());
+            in.skipBytes(count);
+            skippedBytes -= count;
+            isSkipping = skippedBytes > 0 || missingWords > 0;
+            return;
+        }
+        requireWord(in, in.readerIndex());
+        int next = afterHeader(in, in.readerIndex());
+        if (next >= 0) {
+            beginSkipping(numberOf(in, in.readerIndex(), next));
+            in.readerIndex(next);
         }
     }
 
@@ -166,7 +214,7 @@ public final class RespDecoder extends ByteToMessageDecoder {
             isValid &= digit >= 0 && digit <= 9;
             number = Math.min(number * 10 + digit, Integer.MAX_VALUE);
         }
-        if (!isValid) {
+        if (!isValid || (isNegative ? number > 0 && in.getByte(at) == '$' : number > LENGTH_MAX)) {
             throw malformed(invalidLength(in.getByte(at)));
         }
         return isNegative ? -number : number;

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class RespDecoderTest {
     /// Returns what the decoder passes on for input that arrives in these pieces.
     private static List<Object> decode(String... pieces) {
-        var channel = new EmbeddedChannel(new RespDecoder());
+        var channel = new EmbeddedChannel(new RespDecoder(40));
         for (String piece : pieces) {
             channel.writeInbound(Unpooled.copiedBuffer(piece, ISO_8859_1));
         }
@@ -56,8 +56,18 @@ class RespDecoderTest {
 
     @Test
     void aCommandThatIsTooLargeIsRefusedBeforeItsBytesArrive() {
-        int limit = RespDecoder.REQUEST_BYTES_MAX;
-        assertThat(decode("*1\r\n$" + limit + "\r\n"))
-                .containsExactly(malformed("invalid bulk length: a command can have " + limit + " bytes"));
+        assertThat(decode("*1\r\n$40\r\n")).containsExactly(RespDecoder.TOO_LARGE);
+        assertThat(decode("*1\r\n$536870913\r\n")).containsExactly(malformed("invalid bulk length"));
+    }
+
+    @Test
+    void theCommandAfterOneThatIsTooLargeIsReadWhereverTheInputIsSplit() {
+        String word = "$1\r\na\r\n";
+        for (String large : List.of("*3\r\n" + word + "$60\r\n" + "PING\r\n".repeat(10) + "\r\n" + word, "*9\r\n" + word.repeat(9))) {
+            String input = large + "*1\r\n" + word;
+            for (int at = 1; at < input.length(); at++) {
+                assertThat(decode(input.substring(0, at), input.substring(at))).as("split at %d", at).containsExactly(RespDecoder.TOO_LARGE, words("a"));
+            }
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.althing.feature.redis.state.command;
 
+import java.util.Set;
 import static io.althing.feature.redis.state.command.RedisCommand.Effect.READ;
 import static io.althing.feature.redis.state.command.RedisCommand.Effect.TIMED_READ;
 import static io.althing.feature.redis.state.command.RedisCommand.Effect.WRITE;
@@ -57,7 +58,7 @@ final class ExpiryCommands {
     ///
     /// @param unit the meaning of the argument, named like the options of `SET`: `ex`, `px`, `exat`
     ///     or `pxat`
-    private static long deadline(RedisExecution run, RedisWords words, int position, String unit) {
+    static long deadline(RedisExecution run, RedisWords words, int position, String unit) {
         try {
             long millis = Math.multiplyExact(words.integer(position), unit.startsWith("ex") ? MILLIS_PER_SECOND : 1);
             if (unit.endsWith("at")) {
@@ -70,13 +71,12 @@ final class ExpiryCommands {
         }
     }
 
-    private static CommandException invalid(RedisWords words) {
+    static CommandException invalid(RedisWords words) {
         return new CommandException("ERR invalid expire time in '" + words.name() + "' command");
     }
 
-    private static RedisReply expire(RedisExecution run, RedisWords words, String unit) {
-        var options = new TreeSet<String>();
-        for (int i = 3; i < words.size(); i++) {
+    /// Parses the options `NX`, `XX`, `GT` and `LT`, which follow the time and end before `end`.
+    static Set<String> conditions(RedisWords words, int end) { var options = new TreeSet<String>(); for (int i = 3; i < end; i++) {
             if (!List.of("nx", "xx", "gt", "lt").contains(words.option(i))) {
                 throw new CommandException("ERR Unsupported option " + words.quoted(i));
             }
@@ -88,25 +88,34 @@ final class ExpiryCommands {
         if (options.contains("gt") && options.contains("lt")) {
             throw new CommandException("ERR GT and LT options at the same time are not compatible");
         }
-        long deadline = deadline(run, words, 2, unit);
+        return options;
+}
+
+private static RedisReply expire(RedisExecution run, RedisWords words, String unit) {
+Set<String> conditions = conditions(words, words.size());
+long deadline = deadline(run, words, 2, unit);
         RedisKey key = run.key(words);
         RedisValue value = run.database.find(key);
         if (value == null) {
             return flag(false);
         }
-        long current = value.expiresAtMillis();
+        boolean isMet = areMet(run, conditions, value.expiresAtMillis(), deadline);
+        if (isMet) {
+            expireAt(run, key, value, deadline);
+        }
+        return flag(isMet);
+    }
+
+    /// Returns whether the conditions allow the expiry `deadline` to replace the current one.
+    static boolean areMet(RedisExecution run, Set<String> conditions, long current, long deadline) {
         ClusterTime time = run.workspace().time();
         int order = Long.compare(Expiries.lastMillis(time, deadline), Expiries.lastMillis(time, current));
-        boolean isMet = options.stream().allMatch(option -> switch (option) {
+        return conditions.stream().allMatch(option -> switch (option) {
             case "nx" -> current == 0;
             case "xx" -> current != 0;
             case "gt" -> current != 0 && order > 0;
             default -> current == 0 || order < 0;
         });
-        if (isMet) {
-            expireAt(run, key, value, deadline);
-        }
-        return flag(isMet);
     }
 
     static boolean isOver(RedisExecution run, long deadline) {
@@ -116,10 +125,11 @@ final class ExpiryCommands {
 
     static void expireAt(RedisExecution run, RedisKey key, RedisValue value, long deadline) {
         if (isOver(run, deadline)) {
-            run.database.remove(key, value);
+            run.database.expire(key, value);
         } else {
             // As in Redis, a key can get an expiry while the memory is full. That adds one row to an index at most.
             run.workspace().runOutsideQuota(() -> run.database.put(key, value.withExpiry(deadline)));
+run.database.notify('g', "expire", key);
         }
     }
 
@@ -128,10 +138,13 @@ final class ExpiryCommands {
         if (value == null || value.expiresAtMillis() == 0) {
             return integer(value == null ? -2 : -1);
         }
-        long millis = isRemaining
-                ? Expiries.remainingMillis(run.workspace().time(), value.expiresAtMillis())
-                : Expiries.dateMillis(run.database.keys().time(), value.expiresAtMillis());
-        return integer(millis / unitMillis + 2 * (millis % unitMillis) / unitMillis);
+        return integer(shown(run, value.expiresAtMillis(), unitMillis, isRemaining));
+    }
+
+    /// Returns an expiry as the remaining time or as a date, rounded to a unit.
+    static long shown(RedisExecution run, long expiry, long unitMillis, boolean isRemaining) {
+        long millis = isRemaining ? Expiries.remainingMillis(run.workspace().time(), expiry) : Expiries.dateMillis(run.database.keys().time(), expiry);
+        return millis / unitMillis + 2 * (millis % unitMillis) / unitMillis;
     }
 
     private static RedisReply persist(RedisExecution run, RedisWords words) {
@@ -141,6 +154,7 @@ final class ExpiryCommands {
             return flag(false);
         }
         run.database.put(key, value.withExpiry(0));
+run.database.notify('g', "persist", key);
         return flag(true);
     }
 }

@@ -1,5 +1,11 @@
 package io.althing.feature.redis.state.command;
 
+import java.util.ArrayList;
+import io.althing.feature.redis.state.data.FieldExpiries;
+import java.util.function.Function;
+import static io.althing.feature.redis.state.data.RedisTables.SCORES;
+import static io.althing.feature.redis.state.command.RedisReplies.NULL;
+import static io.althing.feature.redis.state.data.RedisValue.Type.ZSET;
 import static io.althing.feature.redis.state.command.RedisCommand.Effect.READ;
 import static io.althing.feature.redis.state.command.RedisCommand.Effect.REMOVE;
 import static io.althing.feature.redis.state.command.RedisCommand.Effect.WRITE;
@@ -29,7 +35,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The commands for hashes. The fields of a hash are listed in the byte order of their names.
 final class HashCommands {
-    private HashCommands() {}
+    private static final int RANDOM_STEPS = 10;
+
+private HashCommands() {}
 
     static List<RedisCommand> all() {
         return List.of(
@@ -69,11 +77,48 @@ final class HashCommands {
                 ofKey("hdel", -3, REMOVE, (run, words) -> deleteParts(run, words, HASH, FIELDS)));
     }
 
+    static List<RedisCommand> ofThirdLevel() {
+        return List.of(
+                ofKey("hrandfield", -2, READ, (run, words) -> random(run, words, HASH, FIELDS, content -> bulk(content.bytes()))),
+                ofKey("zrandmember", -2, READ, (run, words) -> random(run, words, ZSET, SCORES, score -> new RedisReply.Real(score.value()))));
+    }
+
+    /// Returns random fields of a hash, or random members of a sorted set.
+    ///
+    /// @param valueOf returns the value that follows the name of an element in the reply
+    private static <V> RedisReply random(RedisExecution run, RedisWords words, RedisValue.Type type, Table<Part, V> table, Function<V, RedisReply> valueOf) {
+        long count = words.size() > 2 ? words.signedCount(2) : 1;
+        boolean hasValues = words.size() == 4 && words.option(3).equals(type == HASH ? "withvalues" : "withscores");
+        if (words.size() > 3 && !hasValues) {
+            throw CommandException.syntax();
+        }
+        if (hasValues && Math.abs(count) > Long.MAX_VALUE / 2) {
+            throw new CommandException("ERR value is out of range");
+        }
+        List<Row<Part, V>> rows = table.where(run.key(words, type)).scan(run.keys()).toList();
+        long wanted = count < 0 && !rows.isEmpty() ? -count : Math.min(Math.abs(count), rows.size());
+        RedisDatabase.requireAtMost(wanted, RedisDatabase.ELEMENTS_MAX, "random elements in a reply");
+        run.step(wanted * RANDOM_STEPS);
+        var replies = new ArrayList<RedisReply>();
+        for (int position : run.randomPositions(rows.size(), wanted, count < 0)) {
+            Bytes name = rows.get(position).key().name();
+            run.keys().budget().read(name.length());
+            replies.add(bulk(name));
+            if (hasValues) {
+                replies.add(valueOf.apply(rows.get(position).value()));
+            }
+        }
+        if (words.size() == 2) {
+            return replies.isEmpty() ? NULL : replies.getFirst();
+        }
+        return hasValues ? new RedisReply.Pairs(replies) : array(replies.stream());
+    }
+
     private static @Nullable Bytes field(RedisExecution run, RedisWords words) {
         return field(run, run.key(words, HASH), words.get(2));
     }
 
-    private static @Nullable Bytes field(RedisExecution run, RedisKey key, Bytes name) {
+    static @Nullable Bytes field(RedisExecution run, RedisKey key, Bytes name) {
         return FIELDS.get(run.keys(), new Part(key, name)) instanceof Content content ? content.bytes() : null;
     }
 
@@ -112,12 +157,11 @@ final class HashCommands {
         for (int i = 2; i < words.size(); i += 2) {
             added += FIELDS.contains(run.keys(), new Part(key, words.get(i))) ? 0 : 1;
             put(run, key, words.get(i), words.get(i + 1));
-        }
-        run.database.changed(key, value);
+FieldExpiries.clear(run.workspace(), value, new Part(key, words.get(i))); } run.database.changed(key, value, "hset");
         return added;
     }
 
-    private static void put(RedisExecution run, RedisKey key, Bytes name, Bytes text) {
+    static void put(RedisExecution run, RedisKey key, Bytes name, Bytes text) {
         RedisDatabase.requireAtMost(name.length(), RedisDatabase.NAME_BYTES_MAX, "bytes in the name of a field");
         RedisDatabase.requireAtMost(text.length(), RedisDatabase.STRING_BYTES_MAX, "bytes in a field");
         FIELDS.put(run.workspace(), new Part(key, name), new Content(text));
@@ -133,8 +177,7 @@ final class HashCommands {
                 : 0;
         long sum = RedisNumbers.add(old, by);
         put(run, key, words.get(2), RedisNumbers.bytesOf(sum));
-        run.database.changed(key, value);
-        return integer(sum);
+        run.database.changed(key, value, "hincrby"); return integer(sum);
     }
 
     private static RedisReply incrementFloat(RedisExecution run, RedisWords words) {
@@ -149,8 +192,7 @@ final class HashCommands {
         }
         Bytes sum = RedisNumbers.addFloats(old, words.text(3), run.keys().budget());
         put(run, key, words.get(2), sum);
-        run.database.changed(key, value);
-        return bulk(sum);
+        run.database.changed(key, value, "hincrbyfloat"); return bulk(sum);
     }
 
     /// Deletes the hash fields or sorted-set members that the command names after its key.
@@ -161,12 +203,11 @@ final class HashCommands {
         for (Bytes name : words.from(2)) {
             if (table.contains(run.keys(), new Part(key, name))) {
                 table.delete(run.workspace(), new Part(key, name));
-                deleted++;
+                FieldExpiries.clear(run.workspace(), value, new Part(key, name));
+deleted++;
             }
         }
         if (deleted > 0) {
-            run.database.changed(key, value);
-        }
-        return integer(deleted);
+            run.database.changed(key, value, type == HASH ? "hdel" : "zrem"); } return integer(deleted);
     }
 }

@@ -1,5 +1,12 @@
 package io.althing.feature.redis.state.command;
 
+import io.althing.feature.redis.state.data.RedisTables.Content;
+import io.althing.feature.redis.state.data.RedisTables.Part;
+import io.althing.store.data.Bytes;
+import io.althing.feature.redis.state.data.RedisGlob;
+import io.althing.feature.redis.state.data.Notifications;
+import io.althing.platform.state.Row;
+import io.althing.feature.redis.state.data.SubscriberCount;
 import static io.althing.feature.redis.state.command.RedisCommand.Effect.READ;
 import static io.althing.feature.redis.state.command.RedisCommand.Effect.REMOVE;
 import static io.althing.feature.redis.state.command.RedisCommand.Effect.WRITE;
@@ -36,7 +43,12 @@ final class KeyspaceCommands {
 
     private static final int ROUGH_CURSOR_BITS = 0xFFF;
 
-    private KeyspaceCommands() {}
+    private static final int DEFAULT_SAMPLES = 5;
+
+/// About what the row of an element takes besides its name and its content.
+private static final int ELEMENT_BYTES = 32;
+
+private KeyspaceCommands() {}
 
     static List<RedisCommand> all() {
         return List.of(
@@ -44,8 +56,6 @@ final class KeyspaceCommands {
                 new RedisCommand("unlink", -2, REMOVE, -1, 1, KeyspaceCommands::deleteAll),
                 new RedisCommand("exists", -2, READ, -1, 1, KeyspaceCommands::countExisting),
                 new RedisCommand("touch", -2, READ, -1, 1, KeyspaceCommands::countExisting),
-                new RedisCommand("rename", 3, WRITE, 2, 1, (run, words) -> rename(run, words, false)),
-                new RedisCommand("renamenx", 3, WRITE, 2, 1, (run, words) -> rename(run, words, true)),
                 ofKey("type", 2, READ, KeyspaceCommands::type),
                 ofKey("althing.revision", -2, READ, KeyspaceCommands::revision),
                 withoutKey("keys", 2, READ, KeyspaceCommands::keys),
@@ -60,6 +70,89 @@ final class KeyspaceCommands {
                 withoutKey("ping", -1, READ, (_, words) -> ping(words)));
     }
 
+    static List<RedisCommand> ofThirdLevel() {
+        return List.of(
+                withoutKey("randomkey", 1, READ, (run, _) -> randomKey(run)),
+                new RedisCommand("memory", -2, READ, 2, 1, KeyspaceCommands::memory).withFirstKey(2),
+                withoutKey("althing.events", 2, WRITE, KeyspaceCommands::setEvents));
+    }
+
+    /// Implements `ALTHING.EVENTS flags`, which is how `CONFIG SET notify-keyspace-events` reaches the
+    /// log. Applications add the flags that they need when they start, so any user who may write can
+    /// do that. Removing a flag could break other applications, and so needs all keys of its owner.
+    private static RedisReply setEvents(RedisExecution run, RedisWords words) {
+        String flags = Notifications.parse(words.quoted(1));
+        String owner = Notifications.ownerOf(run.workspace().team());
+        String prefix = owner.equals(Notifications.SHARED) ? "" : owner + ":";
+        String old = Notifications.flagsOf(run.keys(), owner);
+        if (old.chars().anyMatch(flag -> flags.indexOf(flag) < 0) && !run.rights.allowsKeys(prefix, true)) {
+            throw RedisExecution.denied("the events of others", "WRITE", "the prefix " + RedisRights.KEYS + prefix);
+        }
+        if (!flags.equals(old)) {
+            if (run.rights.ranges().stream().noneMatch(RedisRights.Granted::isWritable)) {
+                throw RedisExecution.denied("events", "WRITE", "some key that begins with " + RedisRights.KEYS);
+            }
+            run.database.notifications().setFlags(owner, flags);
+        }
+        return OK;
+    }
+
+    private static RedisReply randomKey(RedisExecution run) {
+        run.requireAllKeys(false);
+        int index = run.database.index();
+        int bucket = run.nextRandom(1 << RedisKey.BUCKET_BITS);
+        for (var keys : List.of(KEYS.where(index).from(index, bucket), KEYS.where(index))) {
+            // Each attempt finds a key, or removes one that has expired.
+            while (keys.first(run.keys()) instanceof Row<RedisKey, RedisValue> row) {
+                if (run.database.find(row.key()) != null) {
+                    return bulk(row.key().name());
+                }
+            }
+        }
+        return NULL;
+    }
+
+    /// Implements `MEMORY USAGE`. Like Redis, it estimates the size from the first elements.
+    private static RedisReply memory(RedisExecution run, RedisWords words) {
+        if (!words.option(1).equals("usage")) {
+            throw words.unknownSubcommand("USAGE");
+        }
+        words.requireForSubcommand(-3);
+        if (words.size() > 3 && (words.size() != 5 || !words.option(3).equals("samples") || words.integer(4) < 0)) {
+            throw CommandException.syntax();
+        }
+        RedisKey key = run.database.key(words.get(2));
+        if (!(run.database.find(key) instanceof RedisValue value)) {
+            return NULL;
+        }
+        long samples = words.size() == 3 ? DEFAULT_SAMPLES : words.integer(4);
+        var elements = RedisTables.elementsOf(key, value.type());
+        double average = elements.rows(run.keys(), samples == 0 ? Integer.MAX_VALUE : (int) Math.min(samples, Integer.MAX_VALUE)).stream().mapToInt(KeyspaceCommands::sizeOf)
+                .average()
+                .orElse(0);
+        return integer((long) key.name().length() + value.text().length() + (long) (average * elements.count(run.keys())));
+    }
+
+    private static int sizeOf(Row<?, ?> element) {
+        Bytes name = switch (element.key()) {
+            case Part part -> part.name();
+            case RedisTables.SetMember member -> member.name();
+            default -> Bytes.EMPTY;
+        };
+        return ELEMENT_BYTES + name.length() + (element.value() instanceof Content content ? content.bytes().length() : 0);
+    }
+
+    /// Removes the key in which a command stores its result, and returns whether there is anything to
+    /// store.
+    static boolean prepareStore(RedisExecution run, RedisKey key, int size) {
+        if (size == 0) {
+            delete(run, key);
+        } else if (run.database.find(key) instanceof RedisValue old) {
+            run.database.removeToOverwrite(key, old);
+        }
+        return size > 0;
+    }
+
     private static RedisReply ping(RedisWords words) {
         if (words.size() > 2) {
             throw CommandException.arity("ping");
@@ -68,7 +161,7 @@ final class KeyspaceCommands {
     }
 
     private static RedisReply select(RedisExecution run, RedisWords words) {
-        run.database.select(words.database(1));
+        run.database.select(words.database(1, run.keys().featureLevel()));
         return OK;
     }
 
@@ -94,9 +187,7 @@ final class KeyspaceCommands {
     static boolean delete(RedisExecution run, RedisKey key) {
         RedisValue value = run.database.find(key);
         if (value != null) {
-            run.database.remove(key, value);
-        }
-        return value != null;
+            run.database.delete(key, value); } return value != null;
     }
 
     private static RedisReply deleteAll(RedisExecution run, RedisWords words) {
@@ -105,8 +196,7 @@ final class KeyspaceCommands {
             deleted += delete(run, run.database.key(words.get(i))) ? 1 : 0;
         }
         if (deleted > 0 && run.isInScript) {
-            // A script that releases a lock may store a marker too, as Redisson's does.
-            run.workspace().useQuotaReserve();
+            run.database.noteRelease();
         }
         return integer(deleted);
     }
@@ -140,41 +230,6 @@ final class KeyspaceCommands {
                                 ? value.text().equals(words.get(2))
                                 : FIELDS.contains(run.keys(), new RedisTables.Part(key, words.get(2)))));
         return isHeld ? integer(run.database.revisionOf(key, false)) : NULL;
-    }
-
-    private static RedisReply rename(RedisExecution run, RedisWords words, boolean isOnlyNew) {
-        RedisKey from = run.key(words);
-        RedisKey to = run.database.key(words.get(2));
-        RedisValue value = run.database.find(from);
-        if (value == null) {
-            throw new CommandException("ERR no such key");
-        }
-        if (from.equals(to) || isOnlyNew && run.database.find(to) != null) {
-            return isOnlyNew ? flag(false) : OK;
-        }
-        delete(run, to);
-        Workspace keys = run.workspace();
-        for (var row : FIELDS.where(from).rows(keys, Integer.MAX_VALUE)) {
-            FIELDS.put(keys, new RedisTables.Part(to, row.key().name()), row.value());
-        }
-        for (var row : SCORES.where(from).rows(keys, Integer.MAX_VALUE)) {
-            SCORES.put(keys, new RedisTables.Part(to, row.key().name()), row.value());
-        }
-        for (var row : ITEMS.where(from).rows(keys, Integer.MAX_VALUE)) {
-            ITEMS.put(keys, new RedisTables.Position(to, row.key().position()), row.value());
-        }
-        if (value.type() == RedisValue.Type.SET) {
-            for (var member : RedisTables.MEMBERS.where(from).keys(keys, Integer.MAX_VALUE)) {
-                RedisTables.MEMBERS.add(keys, new RedisTables.SetMember(to, member.bucket(), member.name()));
-            }
-        }
-        run.database.remove(from, value);
-        if (value.type() == RedisValue.Type.STRING) {
-            run.database.put(to, value);
-        } else {
-            run.database.changed(to, value);
-        }
-        return isOnlyNew ? flag(true) : OK;
     }
 
     private static RedisReply size(RedisExecution run) {

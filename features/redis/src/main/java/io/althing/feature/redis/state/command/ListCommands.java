@@ -1,5 +1,10 @@
 package io.althing.feature.redis.state.command;
 
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import io.althing.feature.redis.state.data.IndexWindow;
+import static io.althing.feature.redis.state.command.RedisCommand.withoutKey;
+import java.util.function.BiFunction;
 import static io.althing.feature.redis.state.command.RedisCommand.Effect.READ;
 import static io.althing.feature.redis.state.command.RedisCommand.Effect.REMOVE;
 import static io.althing.feature.redis.state.command.RedisCommand.Effect.WRITE;
@@ -62,6 +67,18 @@ final class ListCommands {
                 ofKey("ltrim", 4, REMOVE, ListCommands::trim));
     }
 
+    static List<RedisCommand> ofThirdLevel() {
+        return List.of(
+                ofKey("linsert", 5, WRITE, ListCommands::insert),
+                ofKey("lpos", -3, READ, ListCommands::positions),
+                new RedisCommand("lmove", 5, WRITE, 2, 1, ListCommands::move),
+                new RedisCommand("blmove", 6, WRITE, 2, 1, ListCommands::move),
+                new RedisCommand("rpoplpush", 3, WRITE, 2, 1, ListCommands::move),
+                new RedisCommand("brpoplpush", 4, WRITE, 2, 1, ListCommands::move),
+                withoutKey("lmpop", -4, REMOVE, ListCommands::popMany).withCountedKeys(1),
+                withoutKey("blmpop", -5, REMOVE, ListCommands::popMany).withCountedKeys(2));
+    }
+
     private List<Bytes> read(int offset, int count) {
         return count == 0
                 ? List.of()
@@ -76,15 +93,14 @@ final class ListCommands {
     }
 
     /// Keeps `count` elements from `offset` on, deletes all others, and records the change.
-    private void keep(int offset, int count) {
+    private void keep(int offset, int count, String event) {
         ITEMS.where(key).before(key, head + offset).delete(run.workspace(), Integer.MAX_VALUE);
         ITEMS.where(key).from(key, head + offset + count).delete(run.workspace(), Integer.MAX_VALUE);
-        head += offset;
-        save();
+        head += offset; save(event);
     }
 
-    private void save() {
-        run.database.changed(key, (value == null ? run.findOrNew(key, LIST) : value).withHead(head));
+    private void save(String event) {
+        run.database.changed(key, (value == null ? run.findOrNew(key, LIST) : value).withHead(head), event);
     }
 
     /// Resolves the index argument of the command to an offset in the list. Returns -1 if it is out
@@ -103,8 +119,7 @@ final class ListCommands {
             throw new CommandException(size == 0 ? "ERR no such key" : "ERR index out of range");
         }
         write(offset(), words.get(3));
-        save();
-        return OK;
+        save("lset"); return OK;
     }
 
     private RedisReply push(boolean isAtHead, boolean mayCreate) {
@@ -113,10 +128,7 @@ final class ListCommands {
                 head -= isAtHead ? 1 : 0;
                 write(isAtHead ? 0 : size, element);
                 size++;
-            }
-            save();
-        }
-        return integer(size);
+            } save(isAtHead ? "lpush" : "rpush"); } return integer(size);
     }
 
     private static RedisReply range(RedisExecution run, RedisWords words) {
@@ -133,7 +145,7 @@ final class ListCommands {
         var list = new ListCommands(run, words);
         var window = IndexWindow.of(start, stop, list.size);
         if (list.size > 0) {
-            list.keep(window.offset(), window.count());
+            list.keep(window.offset(), window.count(), "ltrim");
         }
         return OK;
     }
@@ -153,9 +165,7 @@ final class ListCommands {
                 ? list.read(0, count)
                 : list.read(list.size - count, count).reversed();
         if (count > 0) {
-            list.keep(isAtHead ? count : 0, list.size - count);
-        }
-        return hasCount ? array(taken.stream().map(RedisReplies::bulk)) : bulk(taken.getFirst());
+            list.keep(isAtHead ? count : 0, list.size - count, isAtHead ? "lpop" : "rpop"); } return hasCount ? array(taken.stream().map(RedisReplies::bulk)) : bulk(taken.getFirst());
     }
 
     /// Implements `BLPOP` and `BRPOP` by popping from the first list that exists. It never blocks,
@@ -172,7 +182,7 @@ final class ListCommands {
     }
 
     private static RedisReply remove(RedisExecution run, RedisWords words) {
-        long limit = words.integer(2);
+        long limit = run.isAtThirdLevel() ? words.signedCount(2) : words.integer(2);
         var list = new ListCommands(run, words);
         List<Bytes> before = list.read(0, list.size);
         var kept = new ArrayList<Bytes>();
@@ -191,8 +201,111 @@ final class ListCommands {
                     list.write(i, after.get(i));
                 }
             }
-            list.keep(0, after.size());
+            list.keep(0, after.size(), "lrem");
         }
         return integer(removed);
+    }
+
+    /// Implements `LINSERT`. It moves the elements on the shorter side of the new one.
+    private static RedisReply insert(RedisExecution run, RedisWords words) {
+        boolean isAfter = words.isEither(2, "after", "before");
+        var list = new ListCommands(run, words);
+        var elements = new ArrayList<>(list.read(0, list.size));
+        int pivot = elements.indexOf(words.get(3));
+        if (pivot < 0) {
+            return integer(list.size == 0 ? 0 : -1);
+        }
+        int offset = pivot + (isAfter ? 1 : 0);
+        elements.add(offset, words.get(4));
+        boolean isNearHead = offset < list.size / 2;
+        list.head -= isNearHead ? 1 : 0;
+        for (int i = isNearHead ? 0 : offset; i <= (isNearHead ? offset : list.size); i++) {
+            list.write(i, elements.get(i));
+        }
+        list.save("linsert");
+        return integer(elements.size());
+    }
+
+    private static RedisReply positions(RedisExecution run, RedisWords words) {
+        long rank = 1;
+        long count = -1;
+        long examinedMax = 0;
+        for (int i = 3; i < words.size(); i += 2) {
+            switch (words.option(i)) {
+                case "rank" -> rank = words.signedCount(i + 1);
+                case "count" -> count = words.integer(i + 1, 0, "ERR COUNT can't be negative");
+                case "maxlen" -> examinedMax = words.integer(i + 1, 0, "ERR MAXLEN can't be negative");
+                default -> throw CommandException.syntax();
+            }
+            if (rank == 0) {
+                throw new CommandException("ERR RANK can't be zero: use 1 to start from the first match, 2 from the"
+                        + " second ... or use negative to start from the end of the list");
+            }
+        }
+        var list = new ListCommands(run, words);
+        int examined = (int) (examinedMax == 0 ? list.size : Math.min(examinedMax, list.size));
+        int first = rank < 0 ? list.size - examined : 0;
+        List<Bytes> elements = list.read(first, examined);
+        List<RedisReply> matches = IntStream.range(0, examined)
+                .filter(i -> elements.get(i).equals(words.get(2)))
+                .mapToObj(i -> integer(first + (long) i))
+                .toList();
+        Stream<RedisReply> found = (rank < 0 ? matches.reversed() : matches).stream().skip(Math.abs(rank) - 1);
+        return count < 0 ? found.findFirst().orElse(NULL) : array(count == 0 ? found : found.limit(count));
+    }
+
+    /// Implements `LMOVE`, `RPOPLPUSH` and their blocking forms. It never blocks.
+    private static RedisReply move(RedisExecution run, RedisWords words) {
+        boolean hasSides = words.name().endsWith("lmove");
+        boolean isFromHead = hasSides && words.isEither(3, "left", "right");
+        boolean isToHead = !hasSides || words.isEither(4, "left", "right");
+        if (words.name().startsWith("b")) {
+            words.timeoutMillis();
+        }
+        var source = new ListCommands(run, words);
+        if (source.size == 0) {
+            return NULL;
+        }
+        Bytes element = source.read(isFromHead ? 0 : source.size - 1, 1).getFirst();
+        // Push first, so that a list that is rotated is never empty and keeps its expiry.
+        new ListCommands(run, new RedisWords(List.of(words.get(0), words.get(2), element))).push(isToHead, true);
+        var rest = new ListCommands(run, words);
+        rest.keep(isFromHead ? 1 : 0, rest.size - 1, isFromHead ? "lpop" : "rpop");
+        return bulk(element);
+    }
+
+    /// Implements `LMPOP` and `BLMPOP`. It never blocks.
+    private static RedisReply popMany(RedisExecution run, RedisWords words) {
+        return popFromFirst(words, "left", "right", (single, isAtHead) -> pop(run, single, isAtHead));
+    }
+
+    /// Parses a command in the form of `LMPOP`, and pops from the first of its keys that exists.
+    ///
+    /// @param pop gets the words `NAME KEY COUNT`, and whether the command has the side `first`. It
+    ///     returns a null array if the key does not exist
+    static RedisReply popFromFirst(RedisWords given, String first, String second, BiFunction<RedisWords, Boolean, RedisReply> pop) {
+        boolean isBlocking = given.name().startsWith("b");
+        RedisWords words = isBlocking ? given.without(1) : given;
+        long keys = words.integer(1, 1, "ERR numkeys should be greater than 0");
+        int side = 2 + (int) Math.min(keys, words.size());
+        boolean isFirst = words.isEither(side, first, second);
+        long count = 1;
+        if (side + 1 < words.size() && words.option(side + 1).equals("count")) {
+            count = words.integer(side + 2, 1, "ERR count should be greater than 0");
+            words = words.without(side + 1).without(side + 1);
+        }
+        if (side + 1 < words.size()) {
+            throw CommandException.syntax();
+        }
+        if (isBlocking) {
+            given.timeoutMillis();
+        }
+        for (Bytes name : words.words().subList(2, side)) {
+            RedisReply popped = pop.apply(new RedisWords(List.of(words.get(0), name, RedisNumbers.bytesOf(count))), isFirst);
+            if (!popped.equals(NULL_ARRAY)) {
+                return array(bulk(name), popped);
+            }
+        }
+        return NULL_ARRAY;
     }
 }

@@ -1,5 +1,6 @@
 package io.althing.feature.redis.state.command;
 
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.feature.redis.state.reply.RedisReply;
 import io.althing.store.data.Bytes;
 import java.util.ArrayList;
@@ -9,12 +10,16 @@ import java.util.List;
 ///
 /// @param arity the number of words, including the name. A negative value is a minimum: -3 means at
 ///     least 3 words
-/// @param lastKey the position of the last key: 0 if there are no keys, -1 for the last word, -2
-///     for the word before it. The first key is at position 1, except with [#COUNTED]
+    /// @param lastKey the position of the last key: 0 if no key has a fixed position, -1 for the last
+///     word, -2 for the word before it
 /// @param keyStep the distance between the positions of two keys
-public record RedisCommand(String name, int arity, Effect effect, int lastKey, int keyStep, Handler handler) {
-    /// The `lastKey` of a command whose first argument is the number of the keys that follow it.
-    public static final int COUNTED = Integer.MIN_VALUE;
+/// @param firstKey the position of the first key
+/// @param countPosition the position of a number that says how many keys follow it; 0 for none
+/// @param featureLevel the feature level from which the command is known
+public record RedisCommand(String name, int arity, Effect effect, int lastKey, int keyStep, Handler handler, int firstKey, int countPosition, int featureLevel) {
+    RedisCommand(String name, int arity, Effect effect, int lastKey, int keyStep, Handler handler) {
+        this(name, arity, effect, lastKey, keyStep, handler, 1, 0, FeatureLevel.FIRST);
+    }
 
     public enum Effect {
         /// The command only reads, so a member can serve it without the log.
@@ -49,13 +54,24 @@ public record RedisCommand(String name, int arity, Effect effect, int lastKey, i
         return new RedisCommand(name, arity, effect, 0, 0, handler);
     }
 
+        RedisCommand withFirstKey(int position) {
+        return new RedisCommand(name, arity, effect, lastKey, keyStep, handler, position, countPosition, featureLevel);
+    }
+
+    RedisCommand withCountedKeys(int position) {
+        return new RedisCommand(name, arity, effect, lastKey, keyStep, handler, firstKey, position, featureLevel);
+    }
+
+    RedisCommand since(int level) {
+        return new RedisCommand(name, arity, effect, lastKey, keyStep, handler, firstKey, countPosition, level);
+    }
+
     public List<Bytes> keysOf(RedisWords words) {
-        if (lastKey == COUNTED) {
-            long count = RedisNumbers.integerOf(words.get(1)) instanceof Long given ? given : 0;
-            return words.from(2).subList(0, Math.clamp(count, 0, words.size() - 2));
+        var keys = new ArrayList<Bytes>(); for (int i = firstKey; i <= (lastKey < 0 ? words.size() + lastKey : Math.min(lastKey, words.size() - 1)); i += keyStep) {
+            keys.add(words.get(i));
         }
-        var keys = new ArrayList<Bytes>();
-        for (int i = 1; i <= (lastKey < 0 ? words.size() + lastKey : lastKey); i += keyStep) {
+        long count = countPosition > 0 && RedisNumbers.integerOf(words.get(countPosition)) instanceof Long given ? given : 0;
+        for (int i = countPosition + 1; count > 0 && i < words.size(); i += Math.max(1, keyStep), count--) {
             keys.add(words.get(i));
         }
         return keys;

@@ -1,5 +1,6 @@
 package io.althing.feature.redis.state.command;
 
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.feature.redis.state.data.CommandException;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -27,13 +28,22 @@ public final class RedisCommands {
                         SetCombinations.all(),
                         SortedSetCommands.all(),
                         SortedSetRanges.all(),
-                        EvalCommands.all())
+                        EvalCommands.all(), KeyCopies.all(), ofThirdLevel())
                 .flatMap(List::stream)
                 .sorted(Comparator.comparing(RedisCommand::name))
                 .forEach(command -> BY_NAME.put(command.name(), command));
     }
 
     private RedisCommands() {}
+
+    private static List<RedisCommand> ofThirdLevel() {
+        return Stream.of(StringCommands.ofThirdLevel(), BitCommands.ofThirdLevel(), HyperLogLogCommands.ofThirdLevel(),
+                KeyspaceCommands.ofThirdLevel(), KeyCopies.ofThirdLevel(), SortCommand.ofThirdLevel(), HashCommands.ofThirdLevel(), FieldExpiryCommands.ofThirdLevel(),
+                ListCommands.ofThirdLevel(), SortedSetRanges.ofThirdLevel(), SortedSetCombinations.ofThirdLevel(), GeoCommands.ofThirdLevel())
+                .flatMap(List::stream)
+                .map(command -> command.since(FeatureLevel.THIRD))
+                .toList();
+    }
 
     /// Returns the command with this lower-case name, or null if there is none.
     public static @Nullable RedisCommand find(String name) {
@@ -47,10 +57,14 @@ public final class RedisCommands {
     /// Returns the definition of the command that the words name.
     ///
     /// @throws CommandException if the command is unknown, or has a wrong number of arguments
-    public static RedisCommand of(RedisWords words) {
+    public static RedisCommand of(RedisWords words, int featureLevel) {
         RedisCommand command = find(words.name());
         if (command == null) {
             throw words.unknownCommand();
+        }
+        if (command.featureLevel() > featureLevel) {
+            throw new CommandException("ERR unknown command '" + words.quoted(0) + "': it needs feature level "
+                    + command.featureLevel() + ", which the cluster reaches when all members are upgraded");
         }
         if (!words.fits(command.arity())) {
             throw CommandException.arity(command.name());

@@ -1,5 +1,11 @@
 package io.althing.feature.redis.state.command;
 
+import io.althing.feature.redis.state.data.StringBytes;
+import java.util.ArrayList;
+import io.althing.store.cluster.FeatureLevel;
+import java.util.TreeMap;
+import io.althing.feature.redis.state.data.SubscriberCount;
+import static io.althing.feature.redis.state.data.RedisValue.Type.STRING;
 import io.althing.feature.redis.state.data.CommandException;
 import io.althing.feature.redis.state.data.RedisDatabase;
 import io.althing.feature.redis.state.data.RedisKey;
@@ -43,7 +49,7 @@ public final class RedisExecution {
                 bytes += word.length();
             }
             step(COMMAND_STEPS + (long) words.size() * rights.ranges().size() + bytes / BYTES_PER_STEP);
-            RedisCommand command = RedisCommands.of(words);
+            RedisCommand command = RedisCommands.of(words, keys().featureLevel());
             requireKeys(rights, command, words, _ -> "NAME");
             RedisReply reply = command.handler().run(this, words);
             if (database.isTracking()
@@ -103,6 +109,36 @@ public final class RedisExecution {
         long mixed = (randomState ^ randomState >>> 30) * 0xBF58476D1CE4E5B9L;
         mixed = (mixed ^ mixed >>> 27) * 0x94D049BB133111EBL;
         return Math.floorMod(mixed ^ mixed >>> 31, bound);
+    }
+
+    /// Returns random positions among `size` elements. Each position has the same chance.
+    ///
+    /// @param mayRepeat whether a position may be chosen several times. If not, `count` must be at
+    ///     most `size`
+    List<Integer> randomPositions(int size, long count, boolean mayRepeat) {
+        // These are the first steps of a Fisher-Yates shuffle of the positions. The map holds only the swapped ones.
+        var swapped = new TreeMap<Integer, Integer>();
+        var chosen = new ArrayList<Integer>();
+        for (int i = 0; i < count; i++) {
+            int drawn = mayRepeat ? nextRandom(size) : i + nextRandom(size - i);
+            chosen.add(swapped.getOrDefault(drawn, drawn));
+            if (!mayRepeat) {
+                swapped.put(drawn, swapped.getOrDefault(i, i));
+            }
+        }
+        return chosen;
+    }
+
+    /// Returns whether the options and corrections that came with feature level 3 apply.
+    boolean isAtThirdLevel() {
+        return keys().featureLevel() >= FeatureLevel.THIRD;
+    }
+
+    /// Returns the bytes of a string. If the key does not exist, the string is empty.
+    StringBytes string(RedisKey key) {
+        RedisValue found = database.findString(key);
+        long nowMillis = keys().time().dates().calendarMillis();
+        return new StringBytes(database, key, found == null ? new RedisValue(STRING, Bytes.EMPTY, 0, nowMillis, false, 0, "") : found);
     }
 
     KeyspaceView keys() {

@@ -14,7 +14,8 @@ public final class RedisNumbers {
 
     private static final Pattern DECIMAL = Pattern.compile("[+-]?+(\\d++\\.?+\\d*+|\\.\\d++)([eE][+-]?+\\d{1,4}+)?+");
     private static final Pattern INFINITY = Pattern.compile("(?i)[+-]?inf(inity)?");
-    private static final int INTEGER_LENGTH_MAX = 20;
+    private static final Pattern NOT_ZERO = Pattern.compile("[-+.0]*+[1-9]");
+private static final int INTEGER_LENGTH_MAX = 20;
     private static final int FLOAT_LENGTH_MAX = 400;
 
     /// The mantissa size of C's `long double` on x86, the type in which Redis increments floats.
@@ -59,11 +60,23 @@ public final class RedisNumbers {
         if (INFINITY.matcher(text).matches()) {
             return text.startsWith("-") ? Double.NEGATIVE_INFINITY : Double.POSITIVE_INFINITY;
         }
-        double value =
-                text.length() <= FLOAT_LENGTH_MAX && DECIMAL.matcher(text).matches()
-                        ? Double.parseDouble(text)
-                        : Double.NaN;
+        double value = decimalOf(text);
         return Double.isInfinite(value) ? Double.NaN : value;
+    }
+
+    private static double decimalOf(String text) {
+        return text.length() <= FLOAT_LENGTH_MAX && DECIMAL.matcher(text).matches() ? Double.parseDouble(text) : Double.NaN;
+    }
+
+    /// Works like [#realOf] for the bound of a range, which may be too large for a `double`.
+    static double boundOf(String text) {
+        return Double.isNaN(realOf(text)) ? decimalOf(text) : realOf(text);
+    }
+
+    /// Works like [#realOf] for a score, which must not be so small that it would become 0.
+    static double scoreOf(String text) {
+        double value = realOf(text);
+        return value == 0 && NOT_ZERO.matcher(text).lookingAt() ? Double.NaN : value;
     }
 
     /// Returns the sum of two texts that [#realOf] accepts, with the digits that Redis prints.

@@ -1,5 +1,7 @@
 package io.althing.feature.redis.state.command;
 
+import io.althing.store.cluster.FeatureLevel;
+import java.util.ArrayList;
 import io.althing.feature.redis.state.data.CommandException;
 import io.althing.feature.redis.state.data.RedisDatabase;
 import io.althing.store.data.Bytes;
@@ -13,11 +15,8 @@ public record RedisWords(List<Bytes> words) {
     /// longer.
     private static final int QUOTED_MAX = 128;
 
-    /// Unsupported commands that users of Redis as a cache or a queue typically send first. The
-    /// error for them explains why they are not supported.
-    private static final List<String> CACHE_AND_QUEUE_COMMANDS =
-            List.of("xadd xread xreadgroup xgroup blmove brpoplpush bzpopmin pfadd setbit getbit geoadd save bgsave"
-                    .split(" ", -1));
+    /// The commands of streams with which clients begin. Their error says what to use instead.
+    private static final List<String> STREAM_COMMANDS = List.of("xadd", "xread", "xreadgroup", "xgroup");
 
     public int size() {
         return words.size();
@@ -31,6 +30,23 @@ public record RedisWords(List<Bytes> words) {
             throw CommandException.syntax();
         }
         return words.get(position);
+    }
+
+    /// Returns the command without the argument at a position.
+    RedisWords without(int position) {
+        var rest = new ArrayList<>(words);
+        rest.remove(position);
+        return new RedisWords(rest);
+    }
+
+    /// Returns whether the word at a position is the first of two options.
+    ///
+    /// @throws CommandException if it is neither
+    boolean isEither(int position, String first, String second) {
+        if (!option(position).equals(first) && !option(position).equals(second)) {
+            throw CommandException.syntax();
+        }
+        return option(position).equals(first);
     }
 
     public List<Bytes> from(int position) {
@@ -76,6 +92,13 @@ public record RedisWords(List<Bytes> words) {
         return integer(position, 0, "ERR value is out of range, must be positive");
     }
 
+    /// Parses an integer whose sign can be reversed.
+    long signedCount(int position) {
+        if (integer(position) == Long.MIN_VALUE) {
+            throw outOfRange(-Long.MAX_VALUE, Long.MAX_VALUE); } return integer(position); }
+
+private static CommandException outOfRange(long min, long max) { return new CommandException("ERR value is out of range, value must between " + min + " and " + max); }
+
     double real(int position) {
         double value = RedisNumbers.realOf(text(position));
         if (Double.isNaN(value)) {
@@ -84,10 +107,11 @@ public record RedisWords(List<Bytes> words) {
         return value;
     }
 
-    /// Parses the timeout of a blocking command, which is its last word and is given in seconds.
+    /// Parses the timeout of a blocking command, which is given in seconds.
     /// Returns milliseconds, where 0 means no timeout.
     public long timeoutMillis() {
-        double millis = Math.ceil(RedisNumbers.realOf(text(size() - 1)) * 1_000);
+int position = name().endsWith("mpop") ? 1 : size() - 1;
+ double millis = Math.ceil(RedisNumbers.realOf(text(position)) * 1_000);
         if (Double.isNaN(millis)) {
             throw new CommandException("ERR timeout is not a float or out of range");
         } else if (millis < 0 || millis >= 0x1p63) {
@@ -97,8 +121,8 @@ public record RedisWords(List<Bytes> words) {
     }
 
     /// Parses a word as a database number, and checks its range.
-    public int database(int position) {
-        long index = integer(position);
+    public int database(int position, int featureLevel) { long index = integer(position);
+if (index != (int) index && featureLevel >= FeatureLevel.THIRD) { throw outOfRange(Integer.MIN_VALUE, Integer.MAX_VALUE); }
         if (index < 0 || index >= RedisDatabase.COUNT) {
             throw new CommandException("ERR DB index is out of range");
         }
@@ -128,8 +152,8 @@ public record RedisWords(List<Bytes> words) {
             arguments.append('\'').append(word, 0, length).append("' ");
         }
         return new CommandException("ERR unknown command '" + quoted(0) + "', with args beginning with: " + arguments
-                + (CACHE_AND_QUEUE_COMMANDS.contains(name())
-                        ? "- Althing serves Redis' locks and counters, and is no cache: keep other data in Redis"
+                + (STREAM_COMMANDS.contains(name())
+                        ? "- Althing has no streams: use its topics, or keep streams in Redis"
                         : ""));
     }
 

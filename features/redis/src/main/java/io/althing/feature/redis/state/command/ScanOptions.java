@@ -1,5 +1,7 @@
 package io.althing.feature.redis.state.command;
 
+import io.althing.feature.redis.state.data.RedisGlob;
+import static io.althing.feature.redis.state.data.RedisValue.Type.HASH;
 import io.althing.feature.redis.state.data.CommandException;
 import io.althing.feature.redis.state.data.RedisTables;
 import io.althing.feature.redis.state.data.RedisValue;
@@ -52,11 +54,23 @@ record ScanOptions(Bytes pattern, long count, String type) {
             Table<RedisTables.Part, V> table,
             Function<V, RedisReply> valueOf) {
         cursor(words, 2);
-        var options = of(words, 3, false);
+        if (run.isAtThirdLevel() && run.database.find(run.key(words), type) == null) { return RedisReplies.array(RedisReplies.text("0"), RedisReplies.array()); }
+int namesOnlyAt = run.isAtThirdLevel() ? positionOf(words, type == HASH ? "novalues" : "noscores") : 0;
+        var options = of(namesOnlyAt == 0 ? words : words.without(namesOnlyAt), 3, false);
         return RedisReplies.array(
                 RedisReplies.text("0"),
                 RedisReplies.array(table.where(run.key(words, type)).rows(run.keys(), Integer.MAX_VALUE).stream()
                         .filter(row -> options.matches(run, row.key().name()))
-                        .flatMap(row -> Stream.of(RedisReplies.bulk(row.key().name()), valueOf.apply(row.value())))));
+                        .flatMap(row -> Stream.of(RedisReplies.bulk(row.key().name()), valueOf.apply(row.value())).limit(namesOnlyAt == 0 ? 2 : 1))));
+    }
+
+    /// Returns the position of an option without an argument among the pairs of options, or 0.
+    private static int positionOf(RedisWords words, String option) {
+        for (int i = 3; i < words.size(); i += 2) {
+            if (words.option(i).equals(option)) {
+                return i;
+            }
+        }
+        return 0;
     }
 }

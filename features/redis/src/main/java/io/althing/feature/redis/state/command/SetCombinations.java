@@ -1,5 +1,6 @@
 package io.althing.feature.redis.state.command;
 
+import static io.althing.feature.redis.state.command.RedisCommand.withoutKey;
 import static io.althing.feature.redis.state.command.RedisCommand.Effect.READ;
 import static io.althing.feature.redis.state.command.RedisCommand.Effect.WRITE;
 import static io.althing.feature.redis.state.command.RedisReplies.integer;
@@ -28,8 +29,7 @@ final class SetCombinations {
                         commands("sinter", SetCombinations::intersection),
                         commands("sunion", SetCombinations::union),
                         commands("sdiff", SetCombinations::difference),
-                        List.of(new RedisCommand(
-                                "sintercard", -3, READ, RedisCommand.COUNTED, 1, SetCombinations::countIntersection)))
+                        List.of(withoutKey("sintercard", -3, READ, SetCombinations::countIntersection).withCountedKeys(1)))
                 .flatMap(List::stream)
                 .toList();
     }
@@ -39,8 +39,7 @@ final class SetCombinations {
         RedisCommand.Handler reply = (run, words) -> SetCommands.setOf(combination.of(run, sets(run, words.from(1))));
         RedisCommand.Handler store = (run, words) -> {
             List<Bytes> members = combination.of(run, sets(run, words.from(2)));
-            KeyspaceCommands.delete(run, run.key(words));
-            return integer(SetCommands.add(run, run.key(words), members));
+            KeyspaceCommands.prepareStore(run, run.key(words), members.size()); return integer(SetCommands.add(run, run.key(words), members, words.name()));
         };
         return List.of(
                 new RedisCommand(name, -2, READ, -1, 1, reply),

@@ -39,8 +39,8 @@ final class SetCommands {
 
     static List<RedisCommand> all() {
         return List.of(
-                ofKey("sadd", -3, WRITE, (run, words) -> integer(add(run, run.key(words), words.from(2)))),
-                ofKey("srem", -3, REMOVE, (run, words) -> integer(remove(run, run.key(words), words.from(2)))),
+                ofKey("sadd", -3, WRITE, (run, words) -> integer(add(run, run.key(words), words.from(2), "sadd"))),
+                ofKey("srem", -3, REMOVE, (run, words) -> integer(remove(run, run.key(words), words.from(2), "srem"))),
                 ofKey("scard", 2, READ, (run, words) -> integer(size(run, run.key(words, SET)))),
                 ofKey("sismember", 3, READ, (run, words) -> flag(contains(run, run.key(words, SET), words.get(2)))),
                 ofKey("smismember", -3, READ, SetCommands::containsEach),
@@ -88,7 +88,7 @@ final class SetCommands {
     }
 
     /// Adds members to a set, and returns how many of them are new.
-    static int add(RedisExecution run, RedisKey key, List<Bytes> names) {
+    static int add(RedisExecution run, RedisKey key, List<Bytes> names, String event) {
         RedisValue value = run.findOrNew(key, SET);
         int added = 0;
         for (Bytes name : names) {
@@ -101,13 +101,11 @@ final class SetCommands {
             }
         }
         if (added > 0) {
-            run.database.changed(key, value);
-        }
-        return added;
+            run.database.changed(key, value, event); } return added;
     }
 
     /// Removes members from a set, and returns how many of them it contained.
-    private static int remove(RedisExecution run, RedisKey key, List<Bytes> names) {
+    private static int remove(RedisExecution run, RedisKey key, List<Bytes> names, String event) {
         RedisValue value = run.findOrNew(key, SET);
         int removed = 0;
         for (Bytes name : names) {
@@ -118,9 +116,7 @@ final class SetCommands {
             }
         }
         if (removed > 0) {
-            run.database.changed(key, value);
-        }
-        return removed;
+            run.database.changed(key, value, event); } return removed;
     }
 
     private static RedisReply containsEach(RedisExecution run, RedisWords words) {
@@ -137,8 +133,7 @@ final class SetCommands {
         run.database.find(to, SET);
         boolean isMember = contains(run, from, words.get(3));
         if (isMember && !from.equals(to)) {
-            remove(run, from, words.from(3));
-            add(run, to, words.from(3));
+            remove(run, from, words.from(3), "srem"); add(run, to, words.from(3), "sadd");
         }
         return flag(isMember);
     }
@@ -174,7 +169,7 @@ final class SetCommands {
         long count = words.size() == 3 ? words.count(2) : 1;
         RedisKey key = run.key(words, SET);
         List<Bytes> chosen = choose(run, key, count, false);
-        remove(run, key, chosen);
+        remove(run, key, chosen, "spop");
         return words.size() == 3 ? setOf(chosen) : bulk(chosen.isEmpty() ? null : chosen.getFirst());
     }
 
@@ -182,9 +177,7 @@ final class SetCommands {
         if (words.size() > 3) {
             throw CommandException.syntax();
         }
-        long count = words.size() == 3 ? words.integer(2) : 1;
-        RedisKey key = run.key(words, SET);
-        if (count < 0) {
+        long count = words.size() < 3 ? 1 : run.isAtThirdLevel() ? words.signedCount(2) : words.integer(2); RedisKey key = run.key(words, SET); if (count < 0 && (!run.isAtThirdLevel() || size(run, key) > 0)) {
             RedisDatabase.requireAtMost(
                     -Math.max(count, -Long.MAX_VALUE), RedisDatabase.ELEMENTS_MAX, "random members in a reply");
         }
@@ -203,19 +196,7 @@ final class SetCommands {
         long wanted = mayRepeat && size > 0 ? count : Math.min(count, size);
         run.step(wanted * MEMBER_STEPS);
         List<Bytes> all = wanted * SEARCH_COST >= size ? members(run, key) : List.of();
-        // These are the first steps of a Fisher-Yates shuffle of the positions. The map holds only the swapped ones.
-        var swapped = new TreeMap<Integer, Integer>();
-        var chosen = new ArrayList<Bytes>();
-        for (int i = 0; i < wanted; i++) {
-            int drawn = mayRepeat ? run.nextRandom(size) : i + run.nextRandom(size - i);
-            int position = swapped.getOrDefault(drawn, drawn);
-            if (!mayRepeat) {
-                swapped.put(drawn, swapped.getOrDefault(i, i));
-            }
-            chosen.add(all.isEmpty() ? memberAt(run, key, position) : all.get(position));
-        }
-        return chosen;
-    }
+        return run.randomPositions(size, wanted, mayRepeat).stream().map(position -> all.isEmpty() ? memberAt(run, key, position) : all.get(position)).toList(); }
 
     /// Finds the member at a position with a binary search over the hashes.
     private static Bytes memberAt(RedisExecution run, RedisKey key, int position) {

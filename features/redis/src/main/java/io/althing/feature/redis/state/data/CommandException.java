@@ -16,6 +16,10 @@ public final class CommandException extends RuntimeException {
         return new CommandException("ERR syntax error");
     }
 
+    public static CommandException wrongType() {
+        return new CommandException("WRONGTYPE Operation against a key holding the wrong kind of value");
+    }
+
     public static CommandException arity(String command) {
         return new CommandException("ERR wrong number of arguments for '" + command + "' command");
     }

@@ -1,5 +1,9 @@
 package io.althing.feature.redis.state.data;
 
+import io.althing.store.cluster.FeatureLevel;
+import static io.althing.feature.redis.state.data.RedisTables.FIELD_EXPIRIES;
+import static io.althing.feature.redis.state.data.RedisValue.Type.STRING;
+import static io.althing.feature.redis.state.data.RedisValue.Type.PAGED;
 import static io.althing.feature.redis.state.data.RedisTables.KEYS;
 import static io.althing.feature.redis.state.data.RedisTables.MESSAGES;
 
@@ -72,7 +76,13 @@ public final class RedisDatabase {
     private final KeyspaceView keys;
     private final @Nullable Workspace workspace;
     private final long nowMillis;
-    private int index;
+    private final LockReserve lockReserve = new LockReserve();
+ private @Nullable Notifications notifications;
+
+    /// The key that the current command has removed in order to overwrite it.
+ private @Nullable RedisKey overwritten;
+
+ private int index;
     private int messages;
 
     /// The keys that commands have used so far; null unless [#track] was called.
@@ -162,30 +172,60 @@ public final class RedisDatabase {
 
     public @Nullable RedisValue find(RedisKey key) {
         RedisValue value = KEYS.get(keys, key);
-        if (value != null
-                && value.expiresAtMillis() != 0
-                && nowMillis > Expiries.lastMillis(keys.time(), value.expiresAtMillis())) {
-            remove(key, value);
-            return null;
+        if (value != null && hasExpired(value.expiresAtMillis())) {
+            expire(key, value); return null;
+        }
+        if (value != null && (hasExpired(value.firstFieldTtl()) || hasExpired(value.firstFieldDate()))) {
+            FieldExpiries.removeExpired(workspace(), key, this::hasExpired);
+            record(key, value, 'x', "hexpired");
+            return KEYS.get(keys, key);
         }
         return value;
     }
 
-    /// Returns the value of a key, or null if it does not exist or has expired.
+    private boolean hasExpired(long expiry) {
+        return expiry != 0 && nowMillis > Expiries.lastMillis(keys.time(), expiry);
+    }
+
+    /// Returns the stored value of a string, without the text if it is paged.
+    ///
+    /// @throws CommandException if the key has another type
+    public @Nullable RedisValue findString(RedisKey key) {
+        RedisValue value = find(key);
+        if (value != null && !value.type().isString()) {
+            throw CommandException.wrongType();
+        }
+        return value;
+    }
+
+    /// Returns the whole text of a string.
+    public Bytes textOf(RedisKey key, RedisValue value) {
+        return value.type() == PAGED ? new StringBytes(this, key, value).copy(0, value.stringLength()) : value.text();
+    }
+
+    /// Returns the value of a key, or null if it does not exist or has expired. A paged string comes
+    /// with its whole text.
     ///
     /// @throws CommandException if the key has another type
     public @Nullable RedisValue find(RedisKey key, RedisValue.Type type) {
         RedisValue value = find(key);
-        if (value != null && value.type() != type) {
-            throw new CommandException("WRONGTYPE Operation against a key holding the wrong kind of value");
+        if (value != null && value.type() == PAGED && type == STRING) {
+            return value.withText(textOf(key, value));
+        }
+        if (value != null && value.type() != type) { throw CommandException.wrongType();
         }
         return value;
     }
 
-    public void put(RedisKey key, RedisValue value) {
+    public void put(RedisKey key, RedisValue given) {
+RedisValue value = given.type() == PAGED ? given.withText(Bytes.EMPTY) : given;
         requireAtMost(key.name().length(), NAME_BYTES_MAX, "bytes in the name of a key");
         requireAtMost(value.text().length(), STRING_BYTES_MAX, "bytes in a string");
         noteChange(key);
+        notifyIfNew(key);
+        if (workspace().isGrowthLimited()) {
+            lockReserve.noteWrite(key);
+        }
         if (workspace().isGrowthLimited() && isPartOfLock(key, value)) {
             workspace().runOutsideQuota(() -> KEYS.put(workspace(), key, value));
         } else {
@@ -206,16 +246,35 @@ public final class RedisDatabase {
                         && old.text().length() <= value.text().length();
     }
 
-    /// Records that the elements of a key have changed. Removes the key if it has no elements left.
-    public void changed(RedisKey key, RedisValue value) {
+    /// Records that a key or its elements have changed. Removes a key that has no elements left.
+    ///
+    /// @param events the keyspace events that describe the change
+    public void changed(RedisKey key, RedisValue value, String... events) {
+        record(key, value, value.type().eventClass(), events);
+    }
+
+    private void record(RedisKey key, RedisValue value, char eventClass, String... events) {
+        boolean isEmpty = value.type() != STRING && isEmptyAfterLimits(key, value);
+        if (isEmpty) {
+            notifyIfNew(key);
+            remove(key, value);
+        } else {
+            put(key, value.hasExpiringFields() ? FieldExpiries.withEarliest(keys, key, value) : value);
+        }
+        for (String event : events) {
+            notify(eventClass, event, key);
+        }
+        if (isEmpty) {
+            notify('g', "del", key);
+        }
+    }
+
+    /// Checks the limits on the elements of a key, and returns whether it has none.
+    private boolean isEmptyAfterLimits(RedisKey key, RedisValue value) {
         int size = RedisTables.elementsOf(key, value.type()).count(keys);
         requireAtMost(size, ELEMENTS_MAX, "elements in a key");
         requireNames(size, key.name().length());
-        if (size == 0) {
-            remove(key, value);
-        } else {
-            put(key, value);
-        }
+        return size == 0;
     }
 
     /// Refuses the operation if the names of the key and of a new element are too long for the
@@ -231,8 +290,29 @@ public final class RedisDatabase {
         requireAtMost(elements * nameBytes, ELEMENT_NAME_BYTES_MAX, "bytes in the names of a key's elements");
     }
 
-    public void remove(RedisKey key, RedisValue value) {
-        noteChange(key);
+    /// Removes a key that the current command then stores again, so that it does not count as new.
+    public void removeToOverwrite(RedisKey key, RedisValue value) {
+        remove(key, value);
+        overwritten = key;
+    }
+
+    /// Removes a key, and sends the event `del`.
+    public void delete(RedisKey key, RedisValue value) {
+        remove(key, value);
+        notify('g', "del", key);
+    }
+
+    /// Removes a key, and sends the event `expired`.
+    public void expire(RedisKey key, RedisValue value) {
+        remove(key, value);
+        notify('x', "expired", key);
+    }
+
+    /// Removes a key without an event.
+    public void remove(RedisKey key, RedisValue value) { noteChange(key);
+        if (value.hasExpiringFields()) {
+            FIELD_EXPIRIES.where(key).delete(workspace(), Integer.MAX_VALUE);
+        }
         if (value.type() != RedisValue.Type.STRING) {
             RedisTables.elementsOf(key, value.type()).delete(workspace(), Integer.MAX_VALUE);
         }
@@ -264,12 +344,59 @@ public final class RedisDatabase {
     public void publish(Bytes channel, Bytes payload) {
         requireAtMost(channel.length(), NAME_BYTES_MAX, "bytes in the name of a channel");
         requireAtMost(payload.length(), STRING_BYTES_MAX, "bytes in a message");
+        notifications().flush();
+        store(new RedisTables.Published(channel, payload));
+    }
+
+    public Notifications notifications() {
+        if (notifications == null) {
+            notifications = new Notifications(workspace(), this::store);
+        }
+        return notifications;
+    }
+
+    /// Sends a keyspace notification, if its class is turned on.
+    ///
+    /// @param eventClass the flag of `notify-keyspace-events` for this event
+    public void notify(char eventClass, String event, RedisKey key) {
+        notifications().add(eventClass, event, key);
+    }
+
+    private void notifyIfNew(RedisKey key) {
+        if (notifications().isOn('n', key) && !key.equals(overwritten) && !KEYS.contains(keys, key)) {
+            notify('n', "new", key);
+        }
+        overwritten = null;
+    }
+
+    /// Notes that a script has deleted a key, which may have released a lock.
+    public void noteRelease() {
+        if (keys.featureLevel() < FeatureLevel.THIRD) {
+            workspace().useQuotaReserve();
+        }
+        lockReserve.noteRelease();
+    }
+
+    /// Ends an operation: stores its last notifications, and decides whether it may use the room
+    /// that is kept for locks.
+    ///
+    /// @param takesSpace whether the quota applies to the operation
+    public void finish(boolean takesSpace) {
+        if (notifications != null) {
+            notifications.flush();
+        }
+        if (takesSpace && workspace().isGrowthLimited() && keys.featureLevel() >= FeatureLevel.THIRD) {
+            lockReserve.settle(workspace());
+        }
+    }
+
+    private void store(RedisTables.Published message) {
         // Only the messages of the latest operation are stored, so they cannot pile up.
         workspace().runOutsideQuota(() -> {
             if (messages == 0 && MESSAGES.contains(keys, 1)) {
                 MESSAGES.all().after(0).delete(workspace(), Integer.MAX_VALUE);
             }
-            MESSAGES.put(workspace(), messages++, new RedisTables.Published(channel, payload));
+            MESSAGES.put(workspace(), messages++, message);
         });
     }
 

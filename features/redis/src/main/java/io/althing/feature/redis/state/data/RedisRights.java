@@ -99,7 +99,12 @@ public record RedisRights(List<Granted> ranges) {
     }
 
     public boolean allowsAllKeys(boolean isWrite) {
-        return covers(KeyRange.prefix(Bytes.utf8(KEYS)), isWrite);
+        return allowsKeys("", isWrite);
+    }
+
+    /// Returns whether these rights allow reading or writing all keys that begin with a prefix.
+    public boolean allowsKeys(String prefix, boolean isWrite) {
+        return covers(KeyRange.prefix(Bytes.utf8(KEYS + prefix)), isWrite);
     }
 
     private boolean covers(KeyRange range, boolean isWrite) {

@@ -1,5 +1,13 @@
 package io.althing.feature.redis.state.data;
 
+import java.util.stream.Stream;
+import io.althing.platform.encoding.Since;
+import static io.althing.feature.redis.state.data.RedisValue.Type.STRING;
+import static io.althing.feature.redis.state.data.RedisValue.Type.HASH;
+import static io.althing.feature.redis.state.data.RedisValue.Type.LIST;
+import static io.althing.feature.redis.state.data.RedisValue.Type.ZSET;
+import static io.althing.feature.redis.state.data.RedisValue.Type.SET;
+import static io.althing.feature.redis.state.data.RedisValue.Type.PAGED;
 import io.althing.platform.state.Empty;
 import io.althing.platform.state.Retention;
 import io.althing.platform.state.Slice;
@@ -49,7 +57,27 @@ public final class RedisTables {
         }
     }
 
-    public record Published(Bytes channel, Bytes payload) {}
+    /// One published message, or some keyspace notifications with an empty channel and payload.
+    public record Published(Bytes channel, Bytes payload, @Since(3) List<Notification> notifications) {
+        public Published(Bytes channel, Bytes payload) {
+            this(channel, payload, List.of());
+        }
+    }
+
+    /// An event of a key, such as `expired`, and the kinds of channels that announce it.
+    public record Notification(int database, Bytes key, String event, boolean isKeyspace, boolean isKeyevent) {}
+
+    /// @param team the name of a team, or [Notifications#SHARED]
+    public record Owner(String team) {}
+
+    /// A value of `notify-keyspace-events`.
+    public record EventFlags(String flags) {}
+
+    /// @param expiresAtMillis in the form that [Expiries] describes
+    public record FieldExpiry(long expiresAtMillis) {}
+
+    /// An entry of the index that sorts the fields of a hash by their expiry.
+    public record ExpiringField(RedisKey key, long expiresAtMillis, Bytes name) {}
 
     /// A stored Lua script.
     ///
@@ -132,14 +160,35 @@ public final class RedisTables {
             .retention(
                     Retention.automatic("Its one row is removed when the expiries of feature level 1 are converted."));
 
+    static final Table<ExpiringField, Empty> FIELD_ORDER =
+            Table.ofKeys(15, "field-order", ExpiringField.class).since(FeatureLevel.THIRD);
+
+    public static final Table<Part, FieldExpiry> FIELD_EXPIRIES = Table.of(14, "field-expiries", Part.class, FieldExpiry.class)
+            .since(FeatureLevel.THIRD)
+            .indexedBy(FIELD_ORDER, (field, expiry) -> List.of(new ExpiringField(field.key, expiry.expiresAtMillis, field.name)))
+            .retention(Retention.ownedByUsers("A user deletes the field, or the field expires."));
+
+    public static final Table<Owner, EventFlags> NOTIFICATIONS = Table.of(16, "notifications", Owner.class, EventFlags.class)
+            .since(FeatureLevel.THIRD)
+            .retention(Retention.ownedByUsers("A user turns notifications off. Each team has at most one row."));
+
     public static final List<Table<?, ?>> ALL =
-            List.of(KEYS, FIELDS, ITEMS, SCORES, REMOVALS, MESSAGES, SCRIPTS, MEMBERS, CONVERSION, TEAM_REMOVALS);
+            List.of(KEYS, FIELDS, ITEMS, SCORES, REMOVALS, MESSAGES, SCRIPTS, MEMBERS, CONVERSION, TEAM_REMOVALS, FIELD_EXPIRIES, NOTIFICATIONS);
 
     private RedisTables() {}
 
     private static List<Expiry> expiriesOf(RedisKey key, RedisValue value) {
-        long origin = value.expiresAtMillis() < 0 ? Expiries.DATES : 0;
-        long lastMillis = value.expiresAtMillis() - origin;
+        return value.hasExpiringFields()
+                ? Stream.of(value.expiresAtMillis(), value.firstFieldTtl(), value.firstFieldDate())
+                        .flatMap(expiry -> timerOf(key, expiry).stream())
+                        .distinct()
+                        .toList()
+                : timerOf(key, value.expiresAtMillis());
+    }
+
+    private static List<Expiry> timerOf(RedisKey key, long expiry) {
+        long origin = expiry < 0 ? Expiries.DATES : 0;
+        long lastMillis = expiry - origin;
         return lastMillis == 0 || lastMillis > TIMER_MILLIS_MAX
                 ? List.of()
                 : List.of(new Expiry(origin + (lastMillis / REMOVAL_PERIOD_MILLIS + 1) * REMOVAL_PERIOD_MILLIS, key));
@@ -150,7 +199,7 @@ public final class RedisTables {
         return switch (type) {
             // A string has no row in any of these tables.
             case STRING, HASH -> FIELDS.where(key);
-            case LIST -> ITEMS.where(key);
+            case LIST, PAGED -> ITEMS.where(key);
             case SET -> MEMBERS.where(key);
             case ZSET -> SCORES.where(key);
         };

@@ -14,26 +14,45 @@ import java.util.Locale;
 ///     different text resets it
 /// @param isClaimed whether the key was created in the way that lock libraries use: with `NX`, or
 ///     by a script
-/// @param head the position of the first element of a list
+/// @param head the position of the first element of a list, or the length of a paged string
 /// @param client the client that has claimed the key; otherwise empty
-public record RedisValue(
-        Type type,
+/// @param firstFieldTtl the earliest expiry of a field that is a time to live; otherwise 0
+/// @param firstFieldDate the earliest expiry of a field that is a date; otherwise 0
+public record RedisValue(Type type,
         Bytes text,
         long expiresAtMillis,
         long createdMillis,
         boolean isClaimed,
         long head,
-        @Since(2) String client) {
+        @Since(2) String client, @Since(3) long firstFieldTtl, @Since(3) long firstFieldDate) {
+    /// Creates a value without expiring fields.
+    public RedisValue(Type type, Bytes text, long expiresAtMillis, long createdMillis, boolean isClaimed, long head, String client) {
+        this(type, text, expiresAtMillis, createdMillis, isClaimed, head, client, 0, 0);
+    }
+
     public enum Type {
         STRING,
         HASH,
         LIST,
         ZSET,
-        SET;
+        SET,
+
+        /// A string whose bytes are in separate rows; see [StringBytes].
+        @Since(3)
+        PAGED;
 
         /// Returns the name that `TYPE` reports.
         public String label() {
-            return name().toLowerCase(Locale.ROOT);
+            return (this == PAGED ? STRING : this).name().toLowerCase(Locale.ROOT);
+        }
+
+        public boolean isString() {
+            return this == STRING || this == PAGED;
+        }
+
+        /// Returns the flag of `notify-keyspace-events` for the commands of this type.
+        char eventClass() {
+            return isString() ? '$' : label().charAt(0);
         }
     }
 
@@ -42,10 +61,27 @@ public record RedisValue(
     }
 
     public RedisValue withExpiry(long nextMillis) {
-        return new RedisValue(type, text, nextMillis, createdMillis, isClaimed, head, client);
+        return new RedisValue(type, text, nextMillis, createdMillis, isClaimed, head, client, firstFieldTtl, firstFieldDate);
     }
 
     public RedisValue withHead(long next) {
         return new RedisValue(type, text, expiresAtMillis, createdMillis, isClaimed, next, client);
+    }
+
+    /// Returns the length of a string, whether it is paged or not.
+    public int stringLength() {
+        return type == Type.PAGED ? (int) head : text.length();
+    }
+
+    RedisValue paged(long length) {
+        return new RedisValue(Type.PAGED, Bytes.EMPTY, expiresAtMillis, createdMillis, false, length, "");
+    }
+
+    public boolean hasExpiringFields() {
+        return firstFieldTtl != 0 || firstFieldDate != 0;
+    }
+
+    RedisValue withFieldExpiries(long ttl, long date) {
+        return new RedisValue(type, text, expiresAtMillis, createdMillis, isClaimed, head, client, ttl, date);
     }
 }

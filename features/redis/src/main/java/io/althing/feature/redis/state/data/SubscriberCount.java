@@ -1,4 +1,4 @@
-package io.althing.feature.redis.state.command;
+package io.althing.feature.redis.state.data;
 
 import io.althing.store.data.Bytes;
 
