@@ -142,6 +142,9 @@ final class RandomCommands {
             geosearch E1 fromlonlat 14 38 byradius DIST km count 1|2|0 [desc]
             geosearch missing [frommember] [M] [byradius] [DIST] [km] [any] [storedist] [withdist]
             geosearchstore E2 E1 fromlonlat 14 38 byradius DIST km [withdist]
+            georadius|georadius_ro E1 LON LAT DIST km|mi asc|desc [withdist] [withhash]
+            georadiusbymember|georadiusbymember_ro E1 a|b DIST km asc
+            georadius E1 14 38 DIST km store E2
             zrange E1|E2 0 -1 withscores
             memory usage missing [samples] [N]
             echo|ping [V]
@@ -287,7 +290,7 @@ Map.entry("BY", "# s* h*->a h*-> nosort *"),
             }
         }
         // Without their count, these commands would return a random member.
-        boolean needsCount = form.matches("(spop.srandmember T|hrandfield H|zrandmember Z|hello|memory).*");
+        boolean needsCount = form.matches("(spop.srandmember T|hrandfield H|zrandmember Z|hello|memory|georadius|geosearch E1).*");
         if (words.size() > 1 && !needsCount && random.nextInt(40) == 0) {
             words.removeLast();
         }

@@ -1,5 +1,6 @@
 package io.althing.feature.redis.state;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import io.althing.feature.redis.state.data.RedisRights;
 import io.althing.feature.redis.state.data.RedisTables;
@@ -108,6 +109,7 @@ class ThirdLevelTest {
     }
 
     @Test
+    @Tag("thorough")
     void theLargestHashWithExpiringFieldsAndTheLargestBitmapCanBeDeleted() {
         raise(FeatureLevel.THIRD);
         String fill = "for i = 1, 2000 do redis.call('hsetex', 'h', 'ex', 99, 'fields', 1, ('f'):rep(75) .. ARGV[1] .. '-' .. i, 1) end";

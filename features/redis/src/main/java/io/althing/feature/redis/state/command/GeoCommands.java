@@ -67,7 +67,11 @@ final class GeoCommands {
                 ofKey("geodist", -4, READ, GeoCommands::distance),
                 ofKey("geopos", -2, READ, (run, words) -> each(run, words, NULL_ARRAY, GeoCommands::coordinates)),
                 ofKey("geohash", -2, READ, (run, words) -> each(run, words, NULL, point -> text(point.geohash()))),
-                ofKey("geosearch", -7, READ, (run, words) -> new GeoCommands(run, words).reply()),
+                ofKey("georadius", -6, WRITE, GeoCommands::radius),
+ofKey("georadius_ro", -6, READ, GeoCommands::radius),
+ofKey("georadiusbymember", -5, WRITE, GeoCommands::radius),
+ofKey("georadiusbymember_ro", -5, READ, GeoCommands::radius),
+ofKey("geosearch", -7, READ, (run, words) -> new GeoCommands(run, words).reply()),
                 new RedisCommand("geosearchstore", -8, WRITE, 2, 1, (run, words) -> new GeoCommands(run, words.without(1)).store(run.key(words))));
     }
 
@@ -96,6 +100,28 @@ final class GeoCommands {
             add.add(words.get(i + 2));
         }
         return run.run(new RedisWords(add));
+    }
+
+    /// Runs one of the older `GEORADIUS` commands as the equivalent search, which also checks the
+    /// permissions for the key of `STORE`.
+    private static RedisReply radius(RedisExecution run, RedisWords words) {
+        boolean isByMember = words.name().contains("member");
+        int radiusAt = isByMember ? 3 : 4;
+        var search = new ArrayList<>(List.of(words.get(1), Bytes.utf8(isByMember ? "frommember" : "fromlonlat")));
+        search.addAll(words.words().subList(2, radiusAt));
+        search.addAll(List.of(Bytes.utf8("byradius"), words.get(radiusAt), words.get(radiusAt + 1)));
+        List<Bytes> start = List.of(Bytes.utf8("geosearch"));
+        for (int i = radiusAt + 2; i < words.size(); i++) {
+            boolean isStore = List.of("store", "storedist").contains(words.option(i)) && !words.name().endsWith("_ro");
+            if (!isStore || words.option(i).equals("storedist")) {
+                search.add(words.get(i));
+            }
+            if (isStore) {
+                start = List.of(Bytes.utf8("geosearchstore"), words.get(++i));
+            }
+        }
+        search.addAll(0, start);
+        return run.run(new RedisWords(search));
     }
 
     private static @Nullable GeoPoint placeOf(RedisExecution run, RedisKey key, Bytes name) {
