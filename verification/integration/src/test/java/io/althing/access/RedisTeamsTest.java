@@ -171,14 +171,20 @@ class RedisTeamsTest {
                 var shop = subscriber(Client.SHOP_WRITER);
                 var other = subscriber(Client.OTHER_TEAM)) {
             assertThat(send(Client.BANK, set + "KE$ ; " + get)).endsWith("$$KE]");
-            assertThat(send(Client.SHOP_WRITER, get + " ; SELECT 5 ; SET shop:early a ; " + get)).endsWith(", $]");
+            assertThat(send(Client.SHOP_WRITER, get + " ; SELECT 5 ; SET shop:early a ; " + get))
+                    .endsWith(", $]");
             assertThat(send(Client.WITHOUT_RIGHTS, set + "KE$")).startsWith("-NOPERM");
             assertThat(send(Client.OTHER_TEAM, set + "KE$")).isEqualTo("+OK");
-            assertThat(send(Client.OTHER_TEAM, set + "K")).as("others may need the flags").startsWith("-NOPERM");
+            assertThat(send(Client.OTHER_TEAM, set + "K"))
+                    .as("others may need the flags")
+                    .startsWith("-NOPERM");
             send(Client.SHOP_WRITER, "SELECT 5 ; SET shop:unannounced a ; " + set + "KE$");
-            assertThat(send(Client.SHOP_WRITER, "PUBLISH __keyevent@5__:set bank:forged")).startsWith("-NOPERM");
+            assertThat(send(Client.SHOP_WRITER, "PUBLISH __keyevent@5__:set bank:forged"))
+                    .startsWith("-NOPERM");
 
-            send(Client.VICTIM, "SELECT 5 ; MSET hidden a bank:a a shop:a a other a ; PUBLISH __keyevent@5__:set hidden");
+            send(
+                    Client.VICTIM,
+                    "SELECT 5 ; MSET hidden a bank:a a shop:a a other a ; PUBLISH __keyevent@5__:set hidden");
             assertThat(send(Client.SHOP_WRITER, set)).isEqualTo("+OK");
             send(Client.VICTIM, "SELECT 5 ; MSET bank:b a other2 a ; " + set);
 
@@ -194,8 +200,11 @@ class RedisTeamsTest {
     void optionsThatNameKeysAndTheStatisticsRevealNothingOfAnotherTeam() throws IOException {
         send(Client.BANK, "SET bank:1 secret");
         for (String options : List.of("GET bank:*", "BY bank:*", "STORE bank:sorted")) {
-            assertThat(send(Client.SHOP_WRITER, "RPUSH shop:list 1 ; SORT shop:list " + options)).startsWith("-NOPERM");
+            assertThat(send(Client.SHOP_WRITER, "RPUSH shop:list 1 ; SORT shop:list " + options))
+                    .startsWith("-NOPERM");
         }
-        assertThat(send(Client.SHOP_WRITER, "INFO all")).contains("used_memory:0").doesNotContain("cmdstat_", "db0:");
+        assertThat(send(Client.SHOP_WRITER, "INFO all"))
+                .contains("used_memory:0")
+                .doesNotContain("cmdstat_", "db0:");
     }
 }

@@ -68,7 +68,7 @@ public final class RedisFeature implements Feature {
     public TeamRows teamRows(StateMachineModule machine) {
         return TeamRows.of()
                 .named("redis/keys/{name}", "keys", "fields", "items", "members", "scores", "field-expiries")
-.named("redis/keys/{team}:", "notifications")
+                .named("redis/keys/{team}:", "notifications")
                 .transientRows("messages")
                 .shared("removals", "team-removals", "scripts", "conversion");
     }

@@ -1,7 +1,6 @@
 package io.althing.compatibility.redis;
 
 import io.althing.feature.redis.state.reply.DoubleText;
-import java.util.regex.Pattern;
 import io.althing.platform.differential.Difference;
 import io.althing.platform.differential.Differential;
 import io.althing.testkit.process.ForeignPrograms;
@@ -11,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -26,8 +26,8 @@ class CommandDifferentialTest {
     private static final int PIPELINED = 100;
     private static final int SCRIPTS = 10;
 
-/// Follows each group, so that the subscribers know where its notifications end.
-private static final List<String> MARK = List.of("publish", "__keymark", "");
+    /// Follows each group, so that the subscribers know where its notifications end.
+    private static final List<String> MARK = List.of("publish", "__keymark", "");
 
     @TempDir
     Path folder;
@@ -40,16 +40,19 @@ private static final List<String> MARK = List.of("publish", "__keymark", "");
         try (var valkey = ValkeyProcess.start(program, folder);
                 var real = new RespClient(valkey.port());
                 var ours = SharedRedis.connect(version - 2);
-var realEvents = new RespClient(valkey.port());
-var ourEvents = SharedRedis.connect(2)) {
-realEvents.run("PSUBSCRIBE __key*");
-ourEvents.run("PSUBSCRIBE __key*");
+                var realEvents = new RespClient(valkey.port());
+                var ourEvents = SharedRedis.connect(2)) {
+            realEvents.run("PSUBSCRIBE __key*");
+            ourEvents.run("PSUBSCRIBE __key*");
             for (var client : List.of(real, ours)) {
                 client.run("HELLO " + version);
             }
-            Differential.of(random -> generate(random.nextLong() + version), groups -> compare(groups, List.of(real, ours), List.of(realEvents, ourEvents)))
-                    .shrinkingBy(Differential::shorterLists).check(ROUNDS);
-ours.call("CONFIG", "SET", "notify-keyspace-events", "");
+            Differential.of(
+                            random -> generate(random.nextLong() + version),
+                            groups -> compare(groups, List.of(real, ours), List.of(realEvents, ourEvents)))
+                    .shrinkingBy(Differential::shorterLists)
+                    .check(ROUNDS);
+            ours.call("CONFIG", "SET", "notify-keyspace-events", "");
         }
     }
 
@@ -71,12 +74,16 @@ ours.call("CONFIG", "SET", "notify-keyspace-events", "");
     /// Returns whether a command, or the transaction that it ends, returns coordinates.
     private static boolean usesPlaces(List<List<String>> commands, int last) {
         int first = commands.subList(0, last).lastIndexOf(MARK) + 1;
-        return commands.subList(first, last + 1).stream().flatMap(List::stream).anyMatch(word -> word.matches("geopos|withcoord"));
+        return commands.subList(first, last + 1).stream()
+                .flatMap(List::stream)
+                .anyMatch(word -> word.matches("geopos|withcoord"));
     }
 
     /// Valkey prints coordinates with 17 decimals. We print the shortest text of the same number.
     private static String withShortCoordinates(String reply) {
-        return Pattern.compile("-?\\d+\\.\\d{12,17}(?![\\de])").matcher(reply).replaceAll(number -> DoubleText.of(Double.parseDouble(number.group())));
+        return Pattern.compile("-?\\d+\\.\\d{12,17}(?![\\de])")
+                .matcher(reply)
+                .replaceAll(number -> DoubleText.of(Double.parseDouble(number.group())));
     }
 
     private static String eventsUntilMark(RespClient subscriber) throws IOException {
@@ -88,10 +95,16 @@ ours.call("CONFIG", "SET", "notify-keyspace-events", "");
     }
 
     /// Returns the first difference: later ones can follow from it.
-    private static List<Difference> compare(List<List<List<String>>> groups, List<RespClient> clients, List<RespClient> subscribers) throws IOException {
+    private static List<Difference> compare(
+            List<List<List<String>>> groups, List<RespClient> clients, List<RespClient> subscribers)
+            throws IOException {
         RespClient real = clients.getFirst();
         RespClient ours = clients.getLast();
-        var commands = new ArrayList<>(List.of(List.of("flushall"), List.of("select", "0"), List.of("client", "setname", ""), List.of("config", "set", "notify-keyspace-events", "KEg$lshzxn")));
+        var commands = new ArrayList<>(List.of(
+                List.of("flushall"),
+                List.of("select", "0"),
+                List.of("client", "setname", ""),
+                List.of("config", "set", "notify-keyspace-events", "KEg$lshzxn")));
         for (var group : groups) {
             commands.addAll(group);
             commands.add(MARK);
@@ -103,10 +116,15 @@ ours.call("CONFIG", "SET", "notify-keyspace-events", "");
         for (int i = 0; i < commands.size(); i++) {
             // Valkey has dropped or replaced the name of Redis in these errors, and omits a script's SHA-1.
             String expected = real.read()
-                    .replace("Unknown command called", "Unknown Redis command called").replace("calling command", "calling Redis command");
-            String actual = ours.read().replace("from script: 'nothing'", "from script").replaceAll("script: [0-9a-f]{40}, on", "script: on");
-            if ( usesPlaces(commands, i)) { expected = withShortCoordinates(expected); }
-if (RandomCommands.isUnordered(commands.get(i))) {
+                    .replace("Unknown command called", "Unknown Redis command called")
+                    .replace("calling command", "calling Redis command");
+            String actual = ours.read()
+                    .replace("from script: 'nothing'", "from script")
+                    .replaceAll("script: [0-9a-f]{40}, on", "script: on");
+            if (usesPlaces(commands, i)) {
+                expected = withShortCoordinates(expected);
+            }
+            if (RandomCommands.isUnordered(commands.get(i))) {
                 expected = sorted(expected);
                 actual = sorted(actual);
             }
@@ -115,7 +133,9 @@ if (RandomCommands.isUnordered(commands.get(i))) {
                 actual = eventsUntilMark(subscribers.getLast());
             }
             if (first.isEmpty()) {
-                String name = commands.get(i).equals(MARK) ? "events of " + commands.subList(Math.max(0, i - 3), i) : String.join(" ", commands.get(i));
+                String name = commands.get(i).equals(MARK)
+                        ? "events of " + commands.subList(Math.max(0, i - 3), i)
+                        : String.join(" ", commands.get(i));
                 first = Difference.between(name, expected, actual);
             }
         }

@@ -1,10 +1,10 @@
 package io.althing.compatibility.redis;
 
-import java.util.stream.Collectors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Commands on a few keys, most of them valid, whose replies do not depend on the time or on an
@@ -207,8 +207,8 @@ final class RandomCommands {
             Map.entry("I", "1 -1 5 1000 0 127 128 -129 255 1.5 +1" + INTEGER_BOUNDS),
             Map.entry("N", "0 0 0 1 1 1 1 2 2 2 3 -1 -1 -1 -2 -2 -5 100 x -0 " + INTEGER_BOUNDS),
             // Valkey's reply to a negative offset depends on how it has encoded the sorted set.
-Map.entry("U", "0 0 1 1 2 100 x 2147483648 9223372036854775807"),
-Map.entry("D", "0.1 1 -2.25 1e3 10.5 3.0e-5 0 -0 .5 5. +1 1E2 1e x inf -Infinity nan "),
+            Map.entry("U", "0 0 1 1 2 100 x 2147483648 9223372036854775807"),
+            Map.entry("D", "0.1 1 -2.25 1e3 10.5 3.0e-5 0 -0 .5 5. +1 1E2 1e x inf -Infinity nan "),
             Map.entry("F", "0 1 1 2 2 -3 2.5 0.1 1800000000001 1e30 1e-9 inf -inf nan x -0 1e308 1e309 1e-400 0x10 "),
             Map.entry("B", "-inf -inf +inf +inf 0 1 (1 2.5 (2.5 -3 (0 1800000000001 x ( (inf (-inf -0 1e309 nan "),
             Map.entry("R", "- - + + [a (a [b (c [d [ ( [\377 a -a "),
@@ -221,11 +221,11 @@ Map.entry("D", "0.1 1 -2.25 1e3 10.5 3.0e-5 0 -0 .5 5. +1 1E2 1e x inf -Infinity
             Map.entry("W", "u1 i1 u8 i8 i5 u16 u63 i63 i64 u64 i0 i65 I8 x"),
             Map.entry("P", "0 0 3 8 #1 #2 16380 #2047 -1 # 4294967296 #4294967296"),
             Map.entry("E1", "g1"),
-Map.entry("E2", "g2"),
-Map.entry("LON", "13.361389 15.087269 14 2 -180 179.999 -1.1 180.1 x"),
-Map.entry("LAT", "38.115556 37.502669 38 2 -85.05112878 85 85.06 x"),
-Map.entry("DIST", "0 1 100 200 200 500 5000 200000 -1 x"),
-Map.entry("BY", "# s* h*->a h*-> nosort *"),
+            Map.entry("E2", "g2"),
+            Map.entry("LON", "13.361389 15.087269 14 2 -180 179.999 -1.1 180.1 x"),
+            Map.entry("LAT", "38.115556 37.502669 38 2 -85.05112878 85 85.06 x"),
+            Map.entry("DIST", "0 1 100 200 200 500 5000 200000 -1 x"),
+            Map.entry("BY", "# s* h*->a h*-> nosort *"),
             Map.entry("E", "KEA KEA EA KA Egx K$l Eshz KEg$lshzxn En A Q "));
 
     private static final List<String> SCRIPTS = List.of(
@@ -259,7 +259,9 @@ Map.entry("BY", "# s* h*->a h*-> nosort *"),
 
     /// Returns whether the order of the elements in the reply to a command or script is left open.
     static boolean isUnordered(List<String> words) {
-        return words.stream().anyMatch(word -> word.matches("smembers|sinter|sunion|sdiff|spop|srandmember|[shz]scan|[hz]rand.*|hgetall|hvals|h?keys"));
+        return words.stream()
+                .anyMatch(word -> word.matches(
+                        "smembers|sinter|sunion|sdiff|spop|srandmember|[shz]scan|[hz]rand.*|hgetall|hvals|h?keys"));
     }
 
     private List<List<String>> transaction() {
@@ -290,7 +292,8 @@ Map.entry("BY", "# s* h*->a h*-> nosort *"),
             }
         }
         // Without their count, these commands would return a random member.
-        boolean needsCount = form.matches("(spop.srandmember T|hrandfield H|zrandmember Z|hello|memory|georadius|geosearch E1).*");
+        boolean needsCount =
+                form.matches("(spop.srandmember T|hrandfield H|zrandmember Z|hello|memory|georadius|geosearch E1).*");
         if (words.size() > 1 && !needsCount && random.nextInt(40) == 0) {
             words.removeLast();
         }
@@ -299,7 +302,9 @@ Map.entry("BY", "# s* h*->a h*-> nosort *"),
 
     private String valueOf(String word) {
         if (word.equals("G")) {
-            return Stream.generate(() -> oneOf(GLOB_PIECES)).limit(random.nextInt(5)).collect(Collectors.joining());
+            return Stream.generate(() -> oneOf(GLOB_PIECES))
+                    .limit(random.nextInt(5))
+                    .collect(Collectors.joining());
         }
         return oneOf(List.of(VALUES.getOrDefault(word, word).split(" ", -1)));
     }

@@ -1,29 +1,29 @@
 package io.althing.compatibility.redis;
 
-import org.redisson.api.SetUnionArgs;
-import org.redisson.api.SetIntersectionArgs;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.althing.testkit.process.ForeignPrograms;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
+import io.althing.testkit.process.Polling;
+import io.althing.testkit.redis.ValkeyProcess;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
-import java.util.concurrent.LinkedBlockingQueue;
-import io.althing.testkit.redis.ValkeyProcess;
-import java.util.List;
-import java.util.stream.IntStream;
-import io.althing.testkit.process.Polling;
-import java.nio.file.Path;
-import java.io.IOException;
-import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
-import java.time.Duration;
-import java.util.concurrent.TimeUnit;
-import static org.assertj.core.api.Assertions.assertThat;
-import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.redisson.Redisson;
 import org.redisson.api.ExpiredObjectListener;
 import org.redisson.api.RedissonClient;
+import org.redisson.api.SetIntersectionArgs;
+import org.redisson.api.SetUnionArgs;
 import org.redisson.api.SortOrder;
 import org.redisson.api.geo.GeoEntry;
 import org.redisson.api.geo.GeoSearchArgs;
@@ -62,7 +62,11 @@ class RedissonCollectionsTest {
 
     private static RedissonClient connect(int port) {
         var config = new Config().setNettyThreads(2).setThreads(2).setCodec(StringCodec.INSTANCE);
-        config.useSingleServer().setAddress("redis://127.0.0.1:" + port).setTimeout(60_000).setSubscriptionTimeout(60_000).setConnectionMinimumIdleSize(2);
+        config.useSingleServer()
+                .setAddress("redis://127.0.0.1:" + port)
+                .setTimeout(60_000)
+                .setSubscriptionTimeout(60_000)
+                .setConnectionMinimumIdleSize(2);
         return Redisson.create(config);
     }
 
@@ -86,8 +90,17 @@ class RedissonCollectionsTest {
         client.getHyperLogLog("guests").add("guest");
         var stream = client.getBinaryStream("stream");
         stream.set(new byte[] {1, 2, 3});
-        return List.of(filter.contains("user7"), filter.contains("stranger"), filter.count(), bits.cardinality(), bits.length(),
-                bits.asBitSet(), bits.getSigned(12, 40), visitors.count(), visitors.countWith("guests"), stream.size());
+        return List.of(
+                filter.contains("user7"),
+                filter.contains("stranger"),
+                filter.count(),
+                bits.cardinality(),
+                bits.length(),
+                bits.asBitSet(),
+                bits.getSigned(12, 40),
+                visitors.count(),
+                visitors.countWith("guests"),
+                stream.size());
     }
 
     private static List<Object> maps(RedissonClient client) {
@@ -101,8 +114,16 @@ class RedissonCollectionsTest {
         var map = client.<String, String>getMap("map");
         map.put("only", "1");
         map.copy("copied");
-        return List.of(cache.readAllMap(), cache.remainTimeToLive("a") > 0, cache.remainTimeToLive("c"), multimap.expireKey("k", 1, TimeUnit.HOURS),
-                multimap.getAll("k"), map.randomEntries(3), map.sizeInMemory() > 0, client.getMap("copied").readAllMap(), map.move(1));
+        return List.of(
+                cache.readAllMap(),
+                cache.remainTimeToLive("a") > 0,
+                cache.remainTimeToLive("c"),
+                multimap.expireKey("k", 1, TimeUnit.HOURS),
+                multimap.getAll("k"),
+                map.randomEntries(3),
+                map.sizeInMemory() > 0,
+                client.getMap("copied").readAllMap(),
+                map.move(1));
     }
 
     private static List<Object> queues(RedissonClient client) throws InterruptedException {
@@ -115,8 +136,15 @@ class RedissonCollectionsTest {
         list.addAfter("3", "2");
         var deque = client.<String>getBlockingDeque("deque");
         deque.addAll(List.of("p", "q", "r", "s"));
-        return List.of(priorities.take(), priorities.pollLastAndOfferFirstTo("taken"), priorities.readAll(), sorted.readAll(), list.readSort(SortOrder.DESC), list.readAll(),
-                deque.move(Duration.ofSeconds(9), DequeMoveArgs.pollFirst().addLastTo("moved")), deque.takeLastAndOfferFirstTo("moved"),
+        return List.of(
+                priorities.take(),
+                priorities.pollLastAndOfferFirstTo("taken"),
+                priorities.readAll(),
+                sorted.readAll(),
+                list.readSort(SortOrder.DESC),
+                list.readAll(),
+                deque.move(Duration.ofSeconds(9), DequeMoveArgs.pollFirst().addLastTo("moved")),
+                deque.takeLastAndOfferFirstTo("moved"),
                 deque.pollFirstFromAny(Duration.ofSeconds(9), 5, "moved"));
     }
 
@@ -130,14 +158,26 @@ class RedissonCollectionsTest {
         tokens.add("t", 1, TimeUnit.HOURS);
         var places = client.<String>getGeo("places");
         places.add(new GeoEntry(13.361389, 38.115556, "Palermo"), new GeoEntry(15.087269, 37.502669, "Catania"));
-        return List.of(scores.readUnion(SetUnionArgs.names("more")), scores.readDiff("more"), scores.countIntersection("more"), client.getScoredSortedSet("both").intersection(SetIntersectionArgs.names("scores", "more")),
-                scores.rangeTo("part", 0, 1), scores.takeFirst(), scores.pollLast(Duration.ofSeconds(9), 2), names.range("b", true, "d", false),
-                names.removeRangeHead("b", false), tokens.readAll(), places.dist("Palermo", "Catania", GeoUnit.KILOMETERS),
+        return List.of(
+                scores.readUnion(SetUnionArgs.names("more")),
+                scores.readDiff("more"),
+                scores.countIntersection("more"),
+                client.getScoredSortedSet("both").intersection(SetIntersectionArgs.names("scores", "more")),
+                scores.rangeTo("part", 0, 1),
+                scores.takeFirst(),
+                scores.pollLast(Duration.ofSeconds(9), 2),
+                names.range("b", true, "d", false),
+                names.removeRangeHead("b", false),
+                tokens.readAll(),
+                places.dist("Palermo", "Catania", GeoUnit.KILOMETERS),
                 places.searchWithDistance(GeoSearchArgs.from(15, 37).radius(100, GeoUnit.KILOMETERS)));
     }
 
     private static List<String> results(RedissonClient client) throws InterruptedException {
-        return Stream.of(bits(client), maps(client), queues(client), sortedSets(client)).flatMap(List::stream).map(Object::toString).toList();
+        return Stream.of(bits(client), maps(client), queues(client), sortedSets(client))
+                .flatMap(List::stream)
+                .map(Object::toString)
+                .toList();
     }
 
     @Test
@@ -157,14 +197,16 @@ class RedissonCollectionsTest {
         var events = new LinkedBlockingQueue<String>();
         other.getBucket("token").addListener((ExpiredObjectListener) name -> events.add("expired " + name));
         other.getMapCacheNative("fields").addListener((MapExpiredListener) (name, _) -> events.add("field of " + name));
-        other.getMapCache("cache").addListener((EntryCreatedListener<Object, Object>) event -> events.add("created " + event.getKey()));
+        other.getMapCache("cache")
+                .addListener((EntryCreatedListener<Object, Object>) event -> events.add("created " + event.getKey()));
 
         one.getBucket("token").set("a", Duration.ofMillis(50));
         one.getMapCacheNative("fields").put("lasting", "1");
         one.getMapCacheNative("fields").put("brief", "1", Duration.ofMillis(200));
         one.getMapCache("cache").put("entry", "1");
 
-        Polling.await("the events", () -> events.containsAll(List.of("expired token", "field of fields", "created entry")));
+        Polling.await(
+                "the events", () -> events.containsAll(List.of("expired token", "field of fields", "created entry")));
         assertThat(other.getMapCacheNative("fields").readAllKeySet()).containsExactly("lasting");
     }
 
@@ -173,10 +215,13 @@ class RedissonCollectionsTest {
         var member = other.getScoredSortedSet("awaited").takeFirstAsync();
         var element = other.getBlockingQueue("source").takeLastAndOfferFirstToAsync("target");
         try (var client = SharedRedis.connect(1)) {
-            Polling.await("both wait", () -> RedisProtocolTest.reply(client, "INFO clients").contains("blocked_clients:2"));
+            Polling.await(
+                    "both wait",
+                    () -> RedisProtocolTest.reply(client, "INFO clients").contains("blocked_clients:2"));
         }
         one.getScoredSortedSet("awaited").add(1, "a");
         one.getQueue("source").add("b");
-        assertThat(List.of(member.get(1, TimeUnit.MINUTES), element.get(1, TimeUnit.MINUTES))).containsExactly("a", "b");
+        assertThat(List.of(member.get(1, TimeUnit.MINUTES), element.get(1, TimeUnit.MINUTES)))
+                .containsExactly("a", "b");
     }
 }

@@ -1,27 +1,28 @@
 package io.althing.compatibility.redis;
 
-import io.althing.testkit.process.ForeignPrograms;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
-import java.util.concurrent.LinkedBlockingQueue;
-import io.althing.testkit.redis.ValkeyProcess;
-import org.junit.jupiter.api.AfterEach;
-import java.util.List;
-import java.util.ArrayList;
-import io.althing.testkit.process.Polling;
-import java.nio.file.Path;
-import java.io.IOException;
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.althing.testkit.process.ForeignPrograms;
+import io.althing.testkit.process.Polling;
 import io.althing.testkit.redis.RespClient;
+import io.althing.testkit.redis.ValkeyProcess;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.IntStream;
-import org.springframework.data.redis.cache.RedisCacheManager;
-import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
-import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.context.ApplicationListener;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.data.redis.cache.RedisCacheManager;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
+import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 import org.springframework.session.FindByIndexNameSessionRepository;
 import org.springframework.session.Session;
 import org.springframework.session.data.redis.RedisIndexedSessionRepository;
@@ -78,7 +79,10 @@ class SessionsAndCachesTest {
             String expiring = logIn(sessions, Duration.ofSeconds(1));
             otherSessions.deleteById(deleted);
 
-            var expected = List.of("SessionCreatedEvent " + lasting, "SessionDeletedEvent " + deleted, "SessionExpiredEvent " + expiring);
+            var expected = List.of(
+                    "SessionCreatedEvent " + lasting,
+                    "SessionDeletedEvent " + deleted,
+                    "SessionExpiredEvent " + expiring);
             Polling.await("the events", () -> near.containsAll(expected) && far.containsAll(expected));
             assertThat(sessions.findByPrincipalName("ann").keySet()).containsExactly(lasting);
             assertThat(far).doesNotHaveDuplicates();
@@ -87,7 +91,8 @@ class SessionsAndCachesTest {
 
     @Test
     void springClearsACacheOf30000Keys() throws IOException {
-        var factory = new LettuceConnectionFactory("127.0.0.1", SharedRedis.shared().protocolPort(0, "redis"));
+        var factory =
+                new LettuceConnectionFactory("127.0.0.1", SharedRedis.shared().protocolPort(0, "redis"));
         factory.afterPropertiesSet();
         try (var client = SharedRedis.connect(0)) {
             String fill = "for i = 1, 5000 do redis.call('set', 'products::' .. ARGV[1] .. ('0'):rep(20) .. i, 1) end";
@@ -95,7 +100,8 @@ class SessionsAndCachesTest {
                 assertThat(client.call("EVAL", fill, "0", "" + i)).isEqualTo("$-1");
             }
             assertThat(client.run("DBSIZE")).isEqualTo(":30000");
-            assertThat(RedisCacheManager.create(factory).getCache("products").invalidate()).isTrue();
+            assertThat(RedisCacheManager.create(factory).getCache("products").invalidate())
+                    .isTrue();
             assertThat(client.run("DBSIZE")).isEqualTo(":0");
         } finally {
             factory.destroy();
@@ -105,10 +111,12 @@ class SessionsAndCachesTest {
     @Test
     void aRequestThatIsTooLargeFailsAloneAndNamesItsLimit() throws IOException {
         try (var client = SharedRedis.connect(0)) {
-            assertThat(client.call("SET", "k", "x".repeat((1 << 20) + 1))).contains("at most 1048576 bytes in a string");
+            assertThat(client.call("SET", "k", "x".repeat((1 << 20) + 1)))
+                    .contains("at most 1048576 bytes in a string");
             var many = new ArrayList<>(List.of("MSET"));
             IntStream.range(0, 200).forEach(i -> many.addAll(List.of("k" + i, "x".repeat(10_000))));
-            client.send("MULTI\r\nSET k 1\r\n" + RespClient.encode(many) + "EXEC\r\n" + RespClient.encode(many) + "DBSIZE\r\n");
+            client.send("MULTI\r\nSET k 1\r\n" + RespClient.encode(many) + "EXEC\r\n" + RespClient.encode(many)
+                    + "DBSIZE\r\n");
             assertThat(List.of(client.read(), client.read())).containsExactly("+OK", "+QUEUED");
             assertThat(client.read()).contains("at most 1572864 bytes", "--max-request-bytes");
             assertThat(client.read()).startsWith("-EXECABORT");
@@ -129,13 +137,28 @@ class SessionsAndCachesTest {
             }
             String info = ours.run("INFO all");
             assertThat(namesOf(real.run("INFO all")))
-                    .containsAll(namesOf(info).stream().filter(name -> !name.matches("althing_.*|redis_mode|cmdstat_.*|errorstat_.*")).toList());
-            assertThat(namesOf(info)).contains("os", "tcp_port", "uptime_in_days", "used_memory_human", "maxmemory_human",
-                    "used_cpu_user_children", "rdb_last_bgsave_status", "instantaneous_input_kbps", "errorstat_ERR");
-            assertThat(info).containsPattern("db0:keys=2,expires=1,avg_ttl=\\d{6}")
-                    .containsPattern("cmdstat_incr:calls=\\d+,usec=\\d+,usec_per_call=[\\d.]+,rejected_calls=0,failed_calls=[1-9]");
+                    .containsAll(namesOf(info).stream()
+                            .filter(name -> !name.matches("althing_.*|redis_mode|cmdstat_.*|errorstat_.*"))
+                            .toList());
+            assertThat(namesOf(info))
+                    .contains(
+                            "os",
+                            "tcp_port",
+                            "uptime_in_days",
+                            "used_memory_human",
+                            "maxmemory_human",
+                            "used_cpu_user_children",
+                            "rdb_last_bgsave_status",
+                            "instantaneous_input_kbps",
+                            "errorstat_ERR");
+            assertThat(info)
+                    .containsPattern("db0:keys=2,expires=1,avg_ttl=\\d{6}")
+                    .containsPattern(
+                            "cmdstat_incr:calls=\\d+,usec=\\d+,usec_per_call=[\\d.]+,rejected_calls=0,failed_calls=[1-9]");
             assertThat(ours.run("INFO")).contains("# Server", "# Keyspace").doesNotContain("cmdstat_");
-            assertThat(ours.run("INFO CommandStats")).startsWith("$# Commandstats").doesNotContain("# Server");
+            assertThat(ours.run("INFO CommandStats"))
+                    .startsWith("$# Commandstats")
+                    .doesNotContain("# Server");
         }
     }
 

@@ -1,6 +1,5 @@
 package io.althing.feature.redis.service;
 
-import io.althing.feature.redis.state.data.StringBytes;
 import io.althing.api.v1.GetRedisKeyRequest;
 import io.althing.api.v1.GetRedisKeyResponse;
 import io.althing.api.v1.ListRedisKeysRequest;
@@ -12,6 +11,7 @@ import io.althing.feature.redis.state.data.RedisDatabase;
 import io.althing.feature.redis.state.data.RedisKey;
 import io.althing.feature.redis.state.data.RedisTables;
 import io.althing.feature.redis.state.data.RedisValue;
+import io.althing.feature.redis.state.data.StringBytes;
 import io.althing.feature.redis.state.reply.DoubleText;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.grpc.ByteStrings;
@@ -59,7 +59,8 @@ record RedisKeyBrowser(KeyspaceView keys) {
         var response = GetRedisKeyResponse.newBuilder().setKey(summary(key, value));
         if (value.type().isString()) {
             // Of a larger bitmap, only the beginning is shown.
-            Bytes text = new StringBytes(RedisDatabase.forRead(keys, key.database()), key, value).copy(0, Math.min(value.stringLength(), PAGE_BYTES_MAX));
+            Bytes text = new StringBytes(RedisDatabase.forRead(keys, key.database()), key, value)
+                    .copy(0, Math.min(value.stringLength(), PAGE_BYTES_MAX));
             return response.addElements(element(Bytes.EMPTY, text)).build();
         }
         Slice<?, ?> all = value.type() == RedisValue.Type.ZSET
@@ -97,7 +98,8 @@ record RedisKeyBrowser(KeyspaceView keys) {
     }
 
     private RedisKeySummary summary(RedisKey key, RedisValue value) {
-        int size = value.type().isString() ? value.stringLength()
+        int size = value.type().isString()
+                ? value.stringLength()
                 : RedisTables.elementsOf(key, value.type()).count(keys);
         return RedisKeySummary.newBuilder()
                 .setName(ByteStrings.toByteString(key.name()))

@@ -1,8 +1,7 @@
 package io.althing.feature.redis.state;
 
-import io.althing.feature.redis.state.data.FieldExpiries;
-import static io.althing.feature.redis.state.data.RedisTables.FIELD_EXPIRIES;
 import static io.althing.feature.redis.state.data.RedisTables.FIELDS;
+import static io.althing.feature.redis.state.data.RedisTables.FIELD_EXPIRIES;
 import static io.althing.feature.redis.state.data.RedisTables.ITEMS;
 import static io.althing.feature.redis.state.data.RedisTables.KEYS;
 import static io.althing.feature.redis.state.data.RedisTables.SCORES;
@@ -10,6 +9,7 @@ import static io.althing.feature.redis.state.data.RedisTables.SCORES;
 import io.althing.feature.redis.state.command.RedisCommand;
 import io.althing.feature.redis.state.command.RedisExecution;
 import io.althing.feature.redis.state.data.Expiries;
+import io.althing.feature.redis.state.data.FieldExpiries;
 import io.althing.feature.redis.state.data.FirstLevelExpiries;
 import io.althing.feature.redis.state.data.RedisDatabase;
 import io.althing.feature.redis.state.data.RedisKey;
@@ -56,7 +56,7 @@ public final class RedisModule extends TypedStateMachine<RedisOperation> {
             case RedisOperation.RemoveExpired _ -> {
                 var database = RedisDatabase.forOperation(keys, 0);
                 Expiries.runDue(keys, REMOVED_TOGETHER_MAX, expiry -> database.find(expiry.key()));
-database.finish(false);
+                database.finish(false);
                 yield new RedisResult(true, List.of(), keys.revision(), List.of());
             }
         };
@@ -76,7 +76,8 @@ database.finish(false);
     ///     the exact time, or touch a key that has expired or is about to
     public static @Nullable RedisResult read(RedisOperation.Execute operation, KeyspaceView keys, ClusterTime now) {
         try {
-            return run(operation, RedisDatabase.forRead(keys.at(now), operation.database()), () -> {}); } catch (RedisDatabase.NeedsLog _) {
+            return run(operation, RedisDatabase.forRead(keys.at(now), operation.database()), () -> {});
+        } catch (RedisDatabase.NeedsLog _) {
             return null;
         }
     }
@@ -87,7 +88,7 @@ database.finish(false);
             if (database.revisionOf(RedisKey.of(watched.database(), watched.name()), watched.isOfTeam())
                     > watched.revision()) {
                 finish.run();
-return new RedisResult(false, List.of(), database.keys().revision(), List.of());
+                return new RedisResult(false, List.of(), database.keys().revision(), List.of());
             }
         }
         if (operation.isTracked()) {
@@ -108,7 +109,7 @@ return new RedisResult(false, List.of(), database.keys().revision(), List.of());
             database.keys().budget().write(bytes);
         }
         finish.run();
-return new RedisResult(true, replies, database.keys().revision(), database.uses());
+        return new RedisResult(true, replies, database.keys().revision(), database.uses());
     }
 
     @Override
@@ -151,7 +152,8 @@ return new RedisResult(true, replies, database.keys().revision(), database.uses(
             if (hasGap || (count == 0) != (value.type() == RedisValue.Type.STRING)) {
                 throw new IllegalStateException("the elements of " + key + " do not fit " + value);
             }
-            if (keys.featureLevel() >= FeatureLevel.THIRD && !value.equals(FieldExpiries.withEarliest(keys, key, value))) {
+            if (keys.featureLevel() >= FeatureLevel.THIRD
+                    && !value.equals(FieldExpiries.withEarliest(keys, key, value))) {
                 throw new IllegalStateException("the expiries of the fields of " + key + " do not fit " + value);
             }
             elements += count;

@@ -1,6 +1,5 @@
 package io.althing.feature.redis.state;
 
-import io.althing.store.cluster.FeatureLevel;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,6 +7,7 @@ import io.althing.feature.redis.state.command.RedisCommands;
 import io.althing.feature.redis.state.command.RedisExecution;
 import io.althing.feature.redis.state.command.RedisWords;
 import io.althing.feature.redis.state.data.RedisRights;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import java.util.List;
 import java.util.stream.Stream;
@@ -37,7 +37,8 @@ class RedisErrorsTest {
     @Test
     void aRefusalNamesTheKeyThatTheClientHasSent() {
         RedisWords set = words("SET", "test1", "v");
-        assertThatThrownBy(() -> RedisExecution.requireKeys(new RedisRights(List.of()), RedisCommands.of(set, FeatureLevel.THIRD), set))
+        assertThatThrownBy(() -> RedisExecution.requireKeys(
+                        new RedisRights(List.of()), RedisCommands.of(set, FeatureLevel.THIRD), set))
                 .hasMessageEndingWith("READWRITE on redis/keys/test1");
     }
 }

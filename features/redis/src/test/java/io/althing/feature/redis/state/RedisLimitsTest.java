@@ -2,9 +2,9 @@ package io.althing.feature.redis.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.feature.redis.state.data.RedisGlob;
 import io.althing.feature.redis.state.command.RedisNumbers;
 import io.althing.feature.redis.state.command.RedisWords;
+import io.althing.feature.redis.state.data.RedisGlob;
 import io.althing.feature.redis.state.data.RedisRights;
 import io.althing.feature.redis.state.lua.LuaScript;
 import io.althing.feature.redis.state.reply.RedisReply;

@@ -1,26 +1,27 @@
 package io.althing.feature.redis.state;
 
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import io.althing.feature.redis.state.data.RedisRights;
-import io.althing.feature.redis.state.data.RedisTables;
-import io.althing.store.data.Bytes;
-import io.althing.feature.redis.state.data.Expiries;
-import io.althing.store.cluster.FeatureLevel;
-import java.util.stream.Stream;
-import io.althing.store.module.StateMachineModules;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.althing.feature.redis.state.command.RedisCommand;
-import io.althing.store.module.EntryTime;
-import io.althing.store.command.Command;
-import java.util.List;
 import io.althing.feature.redis.state.command.RedisCommands;
 import io.althing.feature.redis.state.command.RedisWords;
+import io.althing.feature.redis.state.data.Expiries;
+import io.althing.feature.redis.state.data.RedisRights;
+import io.althing.feature.redis.state.data.RedisTables;
 import io.althing.store.Store;
-import io.althing.store.module.KeyspaceView;
-import io.althing.store.module.ApplySupervisor;
-import io.althing.store.engine.MemoryDirectory;
-import static org.assertj.core.api.Assertions.assertThat;
+import io.althing.store.cluster.FeatureLevel;
+import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
+import io.althing.store.data.Bytes;
+import io.althing.store.engine.MemoryDirectory;
+import io.althing.store.module.ApplySupervisor;
+import io.althing.store.module.EntryTime;
+import io.althing.store.module.KeyspaceView;
+import io.althing.store.module.StateMachineModules;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /// What feature level 3 adds: expiries of fields, bitmaps and notifications. Below that level, the
 /// state machine must behave as the last release does.
@@ -39,7 +40,8 @@ class ThirdLevelTest {
     private String call(String... words) {
         var command = new RedisWords(Stream.of(words).map(Bytes::utf8).toList());
         Object result = apply(RedisModule.MACHINE.command(RedisOperation.Execute.of(0, command, RedisRights.ALL)));
-        return String.valueOf(result instanceof RedisResult executed ? executed.replies().getFirst() : result);
+        return String.valueOf(
+                result instanceof RedisResult executed ? executed.replies().getFirst() : result);
     }
 
     private String run(String line) {
@@ -67,7 +69,9 @@ class ThirdLevelTest {
     }
 
     private List<String> fields() {
-        return RedisTables.FIELDS.all().keys(keys(), 100).stream().map(field -> field.name().toString()).toList();
+        return RedisTables.FIELDS.all().keys(keys(), 100).stream()
+                .map(field -> field.name().toString())
+                .toList();
     }
 
     @Test
@@ -79,7 +83,8 @@ class ThirdLevelTest {
                         .isEqualTo("Bulk[value=ERR Unknown Redis command called from script]");
             }
         }
-        assertThat(List.of(run("zrange z - + bylex"), run("hscan h 0 novalues"))).allMatch(reply -> reply.contains("syntax error"));
+        assertThat(List.of(run("zrange z - + bylex"), run("hscan h 0 novalues")))
+                .allMatch(reply -> reply.contains("syntax error"));
         assertThat(run("setbit b 1 1")).contains("needs feature level 3");
 
         raise(FeatureLevel.THIRD);
@@ -112,7 +117,8 @@ class ThirdLevelTest {
     @Tag("thorough")
     void theLargestHashWithExpiringFieldsAndTheLargestBitmapCanBeDeleted() {
         raise(FeatureLevel.THIRD);
-        String fill = "for i = 1, 2000 do redis.call('hsetex', 'h', 'ex', 99, 'fields', 1, ('f'):rep(75) .. ARGV[1] .. '-' .. i, 1) end";
+        String fill =
+                "for i = 1, 2000 do redis.call('hsetex', 'h', 'ex', 99, 'fields', 1, ('f'):rep(75) .. ARGV[1] .. '-' .. i, 1) end";
         for (int i = 0; i < 25; i++) {
             assertThat(call("eval", fill, "0", "" + i)).startsWith("Null");
         }

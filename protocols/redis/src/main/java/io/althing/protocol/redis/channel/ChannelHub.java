@@ -1,11 +1,10 @@
 package io.althing.protocol.redis.channel;
 
-import java.util.ArrayList;
-import io.althing.feature.redis.state.data.RedisRights;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.feature.redis.state.RedisModule;
 import io.althing.feature.redis.state.RedisOperation;
 import io.althing.feature.redis.state.data.RedisGlob;
+import io.althing.feature.redis.state.data.RedisRights;
 import io.althing.feature.redis.state.data.RedisTables;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.read.ChangeFeed;
@@ -16,6 +15,7 @@ import io.althing.store.data.Bytes;
 import io.althing.store.data.Limit;
 import io.althing.store.share.FairShares;
 import io.althing.store.watch.KeyEvent;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
 /// subscribers on this member. Thread-safe.
 public final class ChannelHub implements ChangeFeed.Listener, AutoCloseable {
     private static final String KEYSPACE = "__keyspace@";
-private static final String KEYEVENT = "__keyevent@";
+    private static final String KEYEVENT = "__keyevent@";
 
-/// The most steps for matching one pattern against one channel name. A typical match takes the
+    /// The most steps for matching one pattern against one channel name. A typical match takes the
     /// sum of both lengths, but the worst case takes their product.
     private static final long PATTERN_STEPS_MAX = 2_000;
 
@@ -86,7 +86,7 @@ private static final String KEYEVENT = "__keyevent@";
         }
 
         /// Returns no patterns if none of their receivers may read the message.
-Map<Bytes, Set<Receiver>> patternsFor(RedisTables.Published message) {
+        Map<Bytes, Set<Receiver>> patternsFor(RedisTables.Published message) {
             return patternCounts.keySet().stream().anyMatch(each -> each.mayRead(message)) ? patterns : Map.of();
         }
     }
@@ -151,7 +151,11 @@ Map<Bytes, Set<Receiver>> patternsFor(RedisTables.Published message) {
         var stepsByUser = new HashMap<String, AtomicLong>();
         for (KeyEvent event : events) {
             if (!event.isDelete()) {
-                for (var message : messagesOf(RedisTables.MESSAGES.rowOf(event.pair()).value())) { teams.values().forEach(team -> deliver(team, message, event.pair().modRevision(), stepsByUser)); }
+                for (var message :
+                        messagesOf(RedisTables.MESSAGES.rowOf(event.pair()).value())) {
+                    teams.values()
+                            .forEach(team -> deliver(team, message, event.pair().modRevision(), stepsByUser));
+                }
             }
         }
     }
@@ -170,10 +174,12 @@ Map<Bytes, Set<Receiver>> patternsFor(RedisTables.Published message) {
         for (var each : row.notifications()) {
             Bytes event = Bytes.utf8(each.event());
             if (each.isKeyspace()) {
-                messages.add(new RedisTables.Published(RedisRights.keyOf(KEYSPACE + each.database() + "__:", each.key()), event, List.of(each)));
+                messages.add(new RedisTables.Published(
+                        RedisRights.keyOf(KEYSPACE + each.database() + "__:", each.key()), event, List.of(each)));
             }
             if (each.isKeyevent()) {
-                messages.add(new RedisTables.Published(Bytes.utf8(KEYEVENT + each.database() + "__:" + each.event()), each.key(), List.of(each)));
+                messages.add(new RedisTables.Published(
+                        Bytes.utf8(KEYEVENT + each.database() + "__:" + each.event()), each.key(), List.of(each)));
             }
         }
         return messages;
@@ -252,7 +258,8 @@ Map<Bytes, Set<Receiver>> patternsFor(RedisTables.Published message) {
         LongConsumer steps = limitedSteps();
         try {
             for (TeamSubscriptions team : teams.values()) {
-                for (var pattern : team.patternsFor(new RedisTables.Published(channel, Bytes.EMPTY)).entrySet()) {
+                for (var pattern : team.patternsFor(new RedisTables.Published(channel, Bytes.EMPTY))
+                        .entrySet()) {
                     count += RedisGlob.matches(pattern.getKey(), channel, steps)
                             ? pattern.getValue().size()
                             : 0;

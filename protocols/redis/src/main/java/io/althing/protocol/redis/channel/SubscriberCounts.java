@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.althing.feature.redis.state.RedisModule;
 import io.althing.feature.redis.state.command.RedisWords;
-import io.althing.feature.redis.state.data.SubscriberCount;
 import io.althing.feature.redis.state.data.RedisTables;
+import io.althing.feature.redis.state.data.SubscriberCount;
 import io.althing.store.StoreView;
 import io.althing.store.auth.Caller;
 import io.althing.store.data.Bytes;

@@ -1,6 +1,5 @@
 package io.althing.protocol.redis.connection;
 
-import java.util.Set;
 import io.althing.feature.redis.state.RedisOperation;
 import io.althing.feature.redis.state.command.RedisCommands;
 import io.althing.feature.redis.state.command.RedisReplies;
@@ -9,6 +8,7 @@ import io.althing.feature.redis.state.data.RedisKey;
 import io.althing.feature.redis.state.reply.RedisReply;
 import io.althing.protocol.redis.connection.PlannedReply.Known;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -17,9 +17,10 @@ import org.jspecify.annotations.Nullable;
 /// blocks, so this class retries the command whenever one of its keys gets an element. Use it only
 /// on the event loop of its connection.
 final class BlockingPop {
-    private static final Set<String> NAMES = Set.of("blpop", "brpop", "blmpop", "blmove", "brpoplpush", "bzpopmin", "bzpopmax", "bzmpop");
+    private static final Set<String> NAMES =
+            Set.of("blpop", "brpop", "blmpop", "blmove", "brpoplpush", "bzpopmin", "bzpopmax", "bzmpop");
 
-private final RedisSession session;
+    private final RedisSession session;
     private final RedisConnection connection;
     private final RedisWords words;
     private final long startNanos = System.nanoTime();
@@ -45,15 +46,17 @@ private final RedisSession session;
                     RedisReplies.failure("TRYAGAIN this member is closing the connection: connect to another member"));
         }
         // Start waiting before the attempt, so that a push right after the attempt is not missed.
-        CompletableFuture<Boolean> next =
-                session.environment.listWaiters.nextPush(RedisCommands.of(words, session.featureLevel()).keysOf(words).stream()
+        CompletableFuture<Boolean> next = session.environment.listWaiters.nextPush(
+                RedisCommands.of(words, session.featureLevel()).keysOf(words).stream()
                         .map(name -> RedisKey.of(session.database, name))
                         .toList());
         push = next;
         var pop = new PlannedReply.Awaited(
                 RedisOperation.Execute.of(session.database, words, session.rights()),
                 // Inside a transaction, the commands that move an element have another kind of null.
-result -> result.replies().getFirst().equals(RedisReplies.NULL) ? RedisReplies.NULL_ARRAY : result.replies().getFirst());
+                result -> result.replies().getFirst().equals(RedisReplies.NULL)
+                        ? RedisReplies.NULL_ARRAY
+                        : result.replies().getFirst());
         return new PlannedReply.Deferred(new OperationGroups(session.environment)
                 .execute(connection, session.caller(), List.of(pop))
                 .thenApply(replies -> () -> answerOrWait(replies.getFirst(), next)));

@@ -89,7 +89,13 @@ final class ChannelSubscriptions implements ChannelHub.Receiver {
 
     @Override
     public boolean mayRead(RedisTables.Published message) {
-        return message.notifications().isEmpty() ? mayRead(message.channel()) : session.rights().allows(RedisRights.KEYS, message.notifications().getFirst().key(), false);
+        return message.notifications().isEmpty()
+                ? mayRead(message.channel())
+                : session.rights()
+                        .allows(
+                                RedisRights.KEYS,
+                                message.notifications().getFirst().key(),
+                                false);
     }
 
     private boolean mayRead(Bytes channel) {
@@ -99,8 +105,11 @@ final class ChannelSubscriptions implements ChannelHub.Receiver {
     /// Returns whether the user may have this subscription. A pattern needs no permission, because
     /// it only receives messages from channels that the user may read. Neither does a channel of
     /// notifications, which delivers only the events of keys that the user may read.
-private boolean isAllowed(Interest interest) {
-        return interest.isPattern() || SentinelView.isNewsChannel(interest.name()) || mayRead(interest.name()) || ChannelHub.isOfNotifications(interest.name());
+    private boolean isAllowed(Interest interest) {
+        return interest.isPattern()
+                || SentinelView.isNewsChannel(interest.name())
+                || mayRead(interest.name())
+                || ChannelHub.isOfNotifications(interest.name());
     }
 
     boolean areAllowed() {

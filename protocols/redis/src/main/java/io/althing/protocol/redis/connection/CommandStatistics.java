@@ -1,19 +1,20 @@
 package io.althing.protocol.redis.connection;
 
+import io.althing.feature.redis.state.command.RedisCommands;
+import io.althing.feature.redis.state.reply.RedisReply;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.Collections;
 import java.util.Map;
-import io.althing.feature.redis.state.command.RedisCommands;
-import java.util.regex.Pattern;
-import io.althing.feature.redis.state.reply.RedisReply;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.regex.Matcher;
 /// Counts the commands, errors and bytes of all Redis connections of a member, for `INFO`.
 /// Thread-safe.
+import java.util.regex.Pattern;
+
 final class CommandStatistics {
     /// Scripts can invent error codes, so only this many different ones are counted.
     private static final int ERROR_CODES_MAX = 128;
@@ -53,7 +54,8 @@ final class CommandStatistics {
             if (RedisCommands.find(name) == null && MemberCommand.find(name) == null) {
                 return;
             }
-            calls = callsByName.computeIfAbsent(name, _ -> new Calls(new LongAdder(), new LongAdder(), new LongAdder()));
+            calls = callsByName.computeIfAbsent(
+                    name, _ -> new Calls(new LongAdder(), new LongAdder(), new LongAdder()));
         }
         calls.count.increment();
         calls.nanos.add(nanos);
@@ -101,9 +103,11 @@ final class CommandStatistics {
 
     /// Returns the lines of the section `Errorstats`.
     List<String> errors() {
-        return new TreeMap<>(errorsByCode).entrySet().stream()
-                .map(each -> "errorstat_" + each.getKey() + ":count=" + each.getValue().sum())
-                .toList();
+        return new TreeMap<>(errorsByCode)
+                .entrySet().stream()
+                        .map(each -> "errorstat_" + each.getKey() + ":count="
+                                + each.getValue().sum())
+                        .toList();
     }
 
     static String decimal(double value) {

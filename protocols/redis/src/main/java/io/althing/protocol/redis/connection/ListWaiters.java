@@ -1,7 +1,5 @@
 package io.althing.protocol.redis.connection;
 
-import io.althing.store.data.KeyRange;
-import io.althing.store.data.Bytes;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.feature.redis.state.RedisModule;
 import io.althing.feature.redis.state.data.RedisKey;
@@ -10,6 +8,8 @@ import io.althing.platform.ProtocolContext;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.read.ChangeFeed;
 import io.althing.store.StoreView;
+import io.althing.store.data.Bytes;
+import io.althing.store.data.KeyRange;
 import io.althing.store.watch.KeyEvent;
 import java.util.List;
 import java.util.Map;
@@ -40,12 +40,14 @@ final class ListWaiters implements ChangeFeed.Listener, AutoCloseable {
             waiters.computeIfAbsent(list, _ -> ConcurrentHashMap.newKeySet()).add(push);
         }
         if (feed == null) {
-// The tables of list items and of scores are neighbours, so one range covers both.
+            // The tables of list items and of scores are neighbours, so one range covers both.
             StoreView store = context.member().store();
             feed = new ChangeFeed(
                     store.watches(RedisModule.NUMBER),
                     context.watchExecutor(),
-                    new KeyRange(RedisTables.ITEMS.all().range().from(), RedisTables.SCORES.all().range().to()),
+                    new KeyRange(
+                            RedisTables.ITEMS.all().range().from(),
+                            RedisTables.SCORES.all().range().to()),
                     store.revision() + 1,
                     this);
         }
@@ -65,7 +67,9 @@ final class ListWaiters implements ChangeFeed.Listener, AutoCloseable {
         for (KeyEvent event : events) {
             if (!event.isDelete() && !waiters.isEmpty()) {
                 Bytes row = event.pair().key();
-                RedisKey key = RedisTables.ITEMS.all().range().contains(row) ? RedisTables.ITEMS.keyOf(row).key() : RedisTables.SCORES.keyOf(row).key();
+                RedisKey key = RedisTables.ITEMS.all().range().contains(row)
+                        ? RedisTables.ITEMS.keyOf(row).key()
+                        : RedisTables.SCORES.keyOf(row).key();
                 wake(waiters.getOrDefault(key, Set.of()));
             }
         }

@@ -11,7 +11,6 @@ import io.althing.node.Outcome;
 import io.althing.node.WriteSource;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.ModuleRequests;
-import io.althing.platform.read.Consistency;
 import io.althing.platform.read.ReadPermission;
 import io.althing.protocol.redis.connection.PlannedReply.Awaited;
 import io.althing.store.auth.Caller;
@@ -40,14 +39,10 @@ record OperationGroups(RedisEnvironment environment) {
                 return write(connection, caller, group);
             }
         }
-        
+
         return environment
                 .state
-                .read(
-                        caller,
-                        ReadPermission.ANY_USER,
-                        environment.consistency(),
-                        keys -> read(caller, group, keys))
+                .read(caller, ReadPermission.ANY_USER, environment.consistency(), keys -> read(caller, group, keys))
                 .exceptionally(failure -> Collections.nCopies(group.size(), failed(failure, false)))
                 .thenCompose(replies -> replies.isEmpty()
                         ? write(connection, caller, group)
@@ -132,10 +127,11 @@ record OperationGroups(RedisEnvironment environment) {
 
     private RedisReply replyTo(Awaited awaited, CommandResult result) {
         try {
-            if (result instanceof CommandResult.Failed(var _, var failure) && failure == CommandResult.Failure.FEATURE_FULL) {
-environment.quotaRefusals.report();
-}
-return result instanceof CommandResult.Failed(var _, var failure)
+            if (result instanceof CommandResult.Failed(var _, var failure)
+                    && failure == CommandResult.Failure.FEATURE_FULL) {
+                environment.quotaRefusals.report();
+            }
+            return result instanceof CommandResult.Failed(var _, var failure)
                     ? failed(RequestErrors.of(failure), true)
                     : awaited.reply().apply((RedisResult)
                             ModuleRequests.accepted(((CommandResult.ModuleResult) result).response()));

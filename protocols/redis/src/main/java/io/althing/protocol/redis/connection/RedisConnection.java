@@ -116,7 +116,7 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext context, Object message) {
         if (message instanceof RedisWords words && channel.isActive() && !isClosing) {
             waiting.add(words);
-environment.statistics.inputBytes.add(RespDecoder.sizeOf(words));
+            environment.statistics.inputBytes.add(RespDecoder.sizeOf(words));
             waitingBytes += RedisSession.sizeOf(words);
         } else if (message instanceof RespDecoder.Malformed(var reply)) {
             protocolError = reply;
@@ -141,7 +141,7 @@ environment.statistics.inputBytes.add(RespDecoder.sizeOf(words));
                 case PlannedReply.Known(var reply) -> {
                     group.remove();
                     count(reply);
-// A blocking pop runs alone, so any reply ends it, and its memory is no longer counted.
+                    // A blocking pop runs alone, so any reply ends it, and its memory is no longer counted.
                     session.stopWaiting();
                     if (reply instanceof RedisReply.Failure(var text) && text.contains("NOPERM ")) {
                         session.client.refused("redis command");
@@ -151,7 +151,7 @@ environment.statistics.inputBytes.add(RespDecoder.sizeOf(words));
                 case PlannedReply.Pushed(var messages) -> {
                     group.remove();
                     count(RedisReply.OK);
-messages.forEach(encoder()::push);
+                    messages.forEach(encoder()::push);
                 }
                 case PlannedReply.Deferred(var next) ->
                     await(next, planned -> {
@@ -187,7 +187,8 @@ messages.forEach(encoder()::push);
     }
 
     private void count(RedisReply reply) {
-        environment.statistics.count(Objects.requireNonNullElse(names.poll(), ""), System.nanoTime() - groupStartNanos, reply);
+        environment.statistics.count(
+                Objects.requireNonNullElse(names.poll(), ""), System.nanoTime() - groupStartNanos, reply);
     }
 
     /// Returns whether the next reply is ready. A ready reply is written even if the client does
@@ -209,7 +210,8 @@ messages.forEach(encoder()::push);
         }
         long commandsMax = Math.clamp(meter.batchMax(), 1, GROUP_COMMANDS_MAX);
         groupStartNanos = System.nanoTime();
-long bytes = 0; while (!isClosing && !waiting.isEmpty() && group.size() < commandsMax) {
+        long bytes = 0;
+        while (!isClosing && !waiting.isEmpty() && group.size() < commandsMax) {
             RedisWords words = waiting.element();
             boolean isAlone = RedisSession.needsOwnGroup(words);
             bytes += session.plannedBytes(words);
@@ -219,7 +221,7 @@ long bytes = 0; while (!isClosing && !waiting.isEmpty() && group.size() < comman
             groupBytes = bytes;
             waitingBytes -= RedisSession.sizeOf(waiting.remove());
             environment.statistics.commands.increment();
-names.add(words.name());
+            names.add(words.name());
             group.add(RedisSession.orError(() -> session.plan(words)));
             if (environment.isDraining) {
                 closeAfterReplies();
@@ -291,7 +293,7 @@ names.add(words.name());
         ByteBuf full = output;
         output = null;
         if (full != null) {
-environment.statistics.outputBytes.add(full.readableBytes());
+            environment.statistics.outputBytes.add(full.readableBytes());
             Channels.logFailure(channel.writeAndFlush(full, channel.voidPromise()));
         }
     }
@@ -353,10 +355,10 @@ environment.statistics.outputBytes.add(full.readableBytes());
     }
 
     int localPort() {
-return channel.localAddress() instanceof InetSocketAddress address ? address.getPort() : 0;
-}
+        return channel.localAddress() instanceof InetSocketAddress address ? address.getPort() : 0;
+    }
 
-/// Returns the client's address and port. Thread-safe.
+    /// Returns the client's address and port. Thread-safe.
     String remoteAddress() {
         return NettyChannels.clientAddress(channel) instanceof InetSocketAddress address
                 ? address.getHostString() + ":" + address.getPort()

@@ -1,8 +1,5 @@
 package io.althing.protocol.redis.connection;
 
-import io.althing.platform.read.Consistency;
-import java.util.UUID;
-import io.althing.store.data.Limit;
 import io.althing.feature.redis.state.RedisModule;
 import io.althing.feature.redis.state.RedisOperation;
 import io.althing.feature.redis.state.command.RedisCommands;
@@ -13,15 +10,18 @@ import io.althing.platform.authentication.PasswordLogins;
 import io.althing.platform.endpoint.ServerAddress;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.permission.RouteAccess;
+import io.althing.platform.read.Consistency;
 import io.althing.platform.read.StateAccess;
 import io.althing.protocol.redis.channel.ChannelHub;
 import io.althing.protocol.redis.sentinel.SentinelView;
+import io.althing.store.data.Limit;
 import io.althing.store.share.FairSlots;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -36,7 +36,10 @@ public final class RedisEnvironment implements AutoCloseable {
     /// A command always has space for a string of the maximum size, and for its key.
     private static final int REQUEST_BYTES_MIN = (1 << 20) + (64 << 10);
 
-    @Limit(of = "command or transaction, however high `--max-request-bytes` is", per = Limit.Per.REQUEST, unit = Limit.Unit.BYTES)
+    @Limit(
+            of = "command or transaction, however high `--max-request-bytes` is",
+            per = Limit.Per.REQUEST,
+            unit = Limit.Unit.BYTES)
     private static final int REQUEST_BYTES_MAX = 16 << 20;
 
     final ProtocolContext context;
@@ -52,10 +55,11 @@ public final class RedisEnvironment implements AutoCloseable {
     final long startNanos = System.nanoTime();
 
     /// Identifies this run of the member with 40 hexadecimal digits, as Redis does.
-final String runId = (UUID.randomUUID() + "" + UUID.randomUUID()).replace("-", "").substring(0, 40);
+    final String runId =
+            (UUID.randomUUID() + "" + UUID.randomUUID()).replace("-", "").substring(0, 40);
 
-final CommandStatistics statistics = new CommandStatistics();
-final QuotaRefusals quotaRefusals = new QuotaRefusals();
+    final CommandStatistics statistics = new CommandStatistics();
+    final QuotaRefusals quotaRefusals = new QuotaRefusals();
     final LongAdder messages = new LongAdder();
     final LongAdder droppedSubscribers = new LongAdder();
     final LongAdder unavailable = new LongAdder();
@@ -91,7 +95,7 @@ final QuotaRefusals quotaRefusals = new QuotaRefusals();
     /// otherwise wait in vain, and clients only ask the Sentinels for another member after a
     /// disconnect.
     private void checkLeader() {
-statistics.sample();
+        statistics.sample();
         if (!connections.isEmpty()) {
             sentinel.update();
             boolean isCutOff = sentinel.isCutOff();
@@ -126,8 +130,12 @@ statistics.sample();
     }
 
     public void writeMetrics(PrometheusText out) {
-        out.counter("althing_redis_commands_total", "Commands of Redis' clients.").sample(statistics.commands.sum());
-out.counter("althing_redis_quota_refusals_total", "Writes that were refused because Redis' keys have reached their quota.").sample(quotaRefusals.count());
+        out.counter("althing_redis_commands_total", "Commands of Redis' clients.")
+                .sample(statistics.commands.sum());
+        out.counter(
+                        "althing_redis_quota_refusals_total",
+                        "Writes that were refused because Redis' keys have reached their quota.")
+                .sample(quotaRefusals.count());
         out.counter("althing_redis_messages_total", "Published messages that were sent to subscribers at this member.")
                 .sample(messages.sum());
         out.counter(

@@ -1,6 +1,5 @@
 package io.althing.protocol.redis.connection;
 
-import io.althing.protocol.redis.wire.RespDecoder;
 import static io.althing.feature.redis.state.command.RedisReplies.OK;
 import static io.althing.feature.redis.state.command.RedisReplies.array;
 import static io.althing.feature.redis.state.command.RedisReplies.bulk;
@@ -22,6 +21,7 @@ import io.althing.platform.error.RequestException;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.protocol.redis.channel.SubscriberCounts;
 import io.althing.protocol.redis.connection.PlannedReply.Known;
+import io.althing.protocol.redis.wire.RespDecoder;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
 import io.althing.store.cluster.FeatureLevel;
@@ -103,10 +103,10 @@ final class RedisSession {
     }
 
     int featureLevel() {
-return environment.context.member().store().membership().featureLevel();
-}
+        return environment.context.member().store().membership().featureLevel();
+    }
 
-AuthState auth() {
+    AuthState auth() {
         return environment.context.member().store().auth();
     }
 

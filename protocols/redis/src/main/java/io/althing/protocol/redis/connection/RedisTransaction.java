@@ -6,7 +6,6 @@ import io.althing.feature.redis.state.command.RedisWords;
 import io.althing.feature.redis.state.data.CommandException;
 import io.althing.feature.redis.state.data.Removals;
 import io.althing.feature.redis.state.reply.RedisReply;
-import io.althing.protocol.redis.wire.RespDecoder;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Team;
 import io.althing.store.data.Bytes;

@@ -1,10 +1,5 @@
 package io.althing.protocol.redis.connection;
 
-import io.althing.platform.read.ReadPermission;
-import io.althing.store.cluster.FeatureLevel;
-import io.althing.feature.redis.state.RedisOperation;
-import io.althing.feature.redis.state.data.Notifications;
-import java.util.concurrent.CompletableFuture;
 import static io.althing.feature.redis.state.command.RedisReplies.NULL;
 import static io.althing.feature.redis.state.command.RedisReplies.array;
 import static io.althing.feature.redis.state.command.RedisReplies.flag;
@@ -12,26 +7,25 @@ import static io.althing.feature.redis.state.command.RedisReplies.integer;
 import static io.althing.feature.redis.state.command.RedisReplies.map;
 import static io.althing.feature.redis.state.command.RedisReplies.text;
 
+import io.althing.feature.redis.state.RedisOperation;
 import io.althing.feature.redis.state.command.RedisCommand;
 import io.althing.feature.redis.state.command.RedisCommands;
-import io.althing.feature.redis.state.data.RedisGlob;
 import io.althing.feature.redis.state.command.RedisReplies;
 import io.althing.feature.redis.state.command.RedisWords;
 import io.althing.feature.redis.state.data.CommandException;
+import io.althing.feature.redis.state.data.Notifications;
 import io.althing.feature.redis.state.data.RedisDatabase;
-import io.althing.feature.redis.state.data.RedisTables;
+import io.althing.feature.redis.state.data.RedisGlob;
 import io.althing.feature.redis.state.reply.RedisReply;
 import io.althing.node.Member;
+import io.althing.platform.read.ReadPermission;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
-import io.althing.store.share.FairShares;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -44,17 +38,25 @@ record ServerCommands(RedisSession session) {
 
     private static final String EVENTS = "notify-keyspace-events";
 
-/// The values that `CONFIG GET` returns. They describe the cluster's behaviour in terms of
+    /// The values that `CONFIG GET` returns. They describe the cluster's behaviour in terms of
     /// Redis' settings.
     private static final SortedMap<String, String> CONFIGURATION = new TreeMap<>(Map.of(
-            "appendonly", "yes",
-            "appendfsync", "always",
-            "databases", Integer.toString(RedisDatabase.COUNT),
-            "maxmemory-policy", "noeviction",
-            EVENTS, "",
-            "proto-max-bulk-len", Integer.toString(RedisDatabase.STRING_BYTES_MAX),
-            "save", "",
-            "timeout", "0"));
+            "appendonly",
+            "yes",
+            "appendfsync",
+            "always",
+            "databases",
+            Integer.toString(RedisDatabase.COUNT),
+            "maxmemory-policy",
+            "noeviction",
+            EVENTS,
+            "",
+            "proto-max-bulk-len",
+            Integer.toString(RedisDatabase.STRING_BYTES_MAX),
+            "save",
+            "",
+            "timeout",
+            "0"));
 
     private static final int CONFIG_PATTERNS_MAX = 64;
     private static final int COMMAND_NAMES_MAX = 1_000;
@@ -65,11 +67,13 @@ record ServerCommands(RedisSession session) {
 
     PlannedReply info(RedisWords words, int port) {
         var info = new ServerInfo(session.environment, session.rights().allowsAllKeys(false), port);
-        return deferred(session.environment.context.cacheFirstReads().read(session.caller(), () -> verbatim(info.text(words))));
+        return deferred(
+                session.environment.context.cacheFirstReads().read(session.caller(), () -> verbatim(info.text(words))));
     }
 
     private static PlannedReply deferred(CompletableFuture<RedisReply> future) {
-        return new PlannedReply.Deferred(future.handle((reply, failure) -> () -> new PlannedReply.Known(failure == null ? reply : RedisFailures.replyTo(failure, false))));
+        return new PlannedReply.Deferred(future.handle((reply, failure) ->
+                () -> new PlannedReply.Known(failure == null ? reply : RedisFailures.replyTo(failure, false))));
     }
 
     /// Returns the reply to `ROLE`. A standby does not know the port at which its primary serves
@@ -96,11 +100,12 @@ record ServerCommands(RedisSession session) {
                 / 2);
     }
 
-        PlannedReply config(RedisWords words) {
+    PlannedReply config(RedisWords words) {
         if (words.option(1).equals("set")) {
             return setConfig(words);
         }
-        if (!words.option(1).equals("get")) { throw words.unknownSubcommand("GET and SET");
+        if (!words.option(1).equals("get")) {
+            throw words.unknownSubcommand("GET and SET");
         }
         if (words.size() < 3 || words.size() > 2 + CONFIG_PATTERNS_MAX) {
             throw CommandException.arity("config|get");
@@ -118,12 +123,19 @@ record ServerCommands(RedisSession session) {
             return new PlannedReply.Known(settings(names, ""));
         }
         String owner = Notifications.ownerOf(session.auth().teams().ofCaller(session.caller()));
-        return deferred(session.environment.state.read(session.caller(), ReadPermission.ANY_USER, session.environment.consistency(), keys -> settings(names, Notifications.format(Notifications.flagsOf(keys, owner)))));
+        return deferred(session.environment.state.read(
+                session.caller(),
+                ReadPermission.ANY_USER,
+                session.environment.consistency(),
+                keys -> settings(names, Notifications.format(Notifications.flagsOf(keys, owner)))));
     }
 
     /// @param names the names of the settings, with their spellings for the reply
     private static RedisReply settings(Map<String, String> names, String events) {
-        return map(names.entrySet().stream().flatMap(name -> Stream.of(text(name.getValue()), text(name.getKey().equals(EVENTS) ? events : CONFIGURATION.getOrDefault(name.getKey(), "")))));
+        return map(names.entrySet().stream()
+                .flatMap(name -> Stream.of(
+                        text(name.getValue()),
+                        text(name.getKey().equals(EVENTS) ? events : CONFIGURATION.getOrDefault(name.getKey(), "")))));
     }
 
     /// Executes `CONFIG SET`. The only setting that clients can change is stored in the cluster, so
@@ -142,7 +154,9 @@ record ServerCommands(RedisSession session) {
                     + " reaches when all members are upgraded");
         }
         var command = new RedisWords(List.of(Bytes.utf8("althing.events"), words.get(3)));
-        return new PlannedReply.Awaited(RedisOperation.Execute.of(0, command, session.rights()), result -> result.replies().getFirst());
+        return new PlannedReply.Awaited(
+                RedisOperation.Execute.of(0, command, session.rights()),
+                result -> result.replies().getFirst());
     }
 
     static RedisReply command(RedisWords words) {
@@ -171,7 +185,9 @@ record ServerCommands(RedisSession session) {
             String flag = command.effect() == RedisCommand.Effect.SCRIPT
                     ? "noscript"
                     : command.effect().isWrite() ? "write" : "readonly";
-            return command.lastKey() == 0 ? describe(name, command.arity(), flag, 0, 0, 0) : describe(name, command.arity(), flag, command.firstKey(), command.lastKey(), command.keyStep());
+            return command.lastKey() == 0
+                    ? describe(name, command.arity(), flag, 0, 0, 0)
+                    : describe(name, command.arity(), flag, command.firstKey(), command.lastKey(), command.keyStep());
         }
         return MemberCommand.find(name) instanceof MemberCommand own
                 ? describe(name, own.arity, "noscript", 0, 0, 0)

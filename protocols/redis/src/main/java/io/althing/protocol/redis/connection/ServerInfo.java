@@ -1,30 +1,31 @@
 package io.althing.protocol.redis.connection;
 
-import java.util.stream.IntStream;
-import io.althing.node.Member;
-import io.althing.store.share.FairShares;
-import java.util.ArrayList;
+import io.althing.feature.redis.state.RedisModule;
 import io.althing.feature.redis.state.command.RedisWords;
+import io.althing.feature.redis.state.data.Expiries;
+import io.althing.feature.redis.state.data.RedisDatabase;
+import io.althing.feature.redis.state.data.RedisTables;
+import io.althing.feature.redis.state.data.RedisValue;
+import io.althing.node.Member;
+import io.althing.store.module.KeyspaceView;
+import io.althing.store.share.FairShares;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.LinkedHashMap;
-import io.althing.feature.redis.state.RedisModule;
-import io.althing.feature.redis.state.data.RedisDatabase;
-import io.althing.feature.redis.state.data.Expiries;
 import java.util.Set;
-import java.util.stream.Stream;
-import io.althing.store.module.KeyspaceView;
-import io.althing.feature.redis.state.data.RedisTables;
-import java.time.Duration;
-import io.althing.feature.redis.state.data.RedisValue;
-import java.util.stream.Collectors;
 import java.util.function.Supplier;
 /// Computes the reply to `INFO`. It reads the store, so use it on a thread that may do so.
 ///
 /// @param seesAll whether the user may read all keys. Other users learn nothing about the data or
 ///     the commands of others
 /// @param port the port at which the client has connected
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
 record ServerInfo(RedisEnvironment environment, boolean seesAll, int port) {
     /// Keys are stored in the order of their hashes, so the first ones are a random sample.
     private static final int SAMPLED_KEYS_MAX = 1_000;
@@ -33,7 +34,8 @@ record ServerInfo(RedisEnvironment environment, boolean seesAll, int port) {
 
     /// Returns the text of the sections that the command names.
     String text(RedisWords words) {
-        Set<String> wanted = IntStream.range(1, words.size()).mapToObj(words::option).collect(Collectors.toSet());
+        Set<String> wanted =
+                IntStream.range(1, words.size()).mapToObj(words::option).collect(Collectors.toSet());
         boolean isAll = wanted.contains("all") || wanted.contains("everything");
         boolean isDefault = wanted.isEmpty() || wanted.contains("default");
         return sections().entrySet().stream()
@@ -108,7 +110,9 @@ record ServerInfo(RedisEnvironment environment, boolean seesAll, int port) {
 
     private static String human(long bytes) {
         int unit = (Long.SIZE - 1 - Long.numberOfLeadingZeros(bytes | 1)) / 10;
-        return unit == 0 ? bytes + "B" : CommandStatistics.decimal((double) bytes / (1L << (10 * unit))) + "BKMGTPE".charAt(unit);
+        return unit == 0
+                ? bytes + "B"
+                : CommandStatistics.decimal((double) bytes / (1L << (10 * unit))) + "BKMGTPE".charAt(unit);
     }
 
     /// Every write is on disk before its reply, so nothing is ever unsaved.

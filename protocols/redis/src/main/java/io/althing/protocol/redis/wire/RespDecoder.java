@@ -37,7 +37,7 @@ public final class RespDecoder extends ByteToMessageDecoder {
     public record Malformed(RedisReply reply) {}
 
     private final int requestBytesMax;
-private boolean isBroken;
+    private boolean isBroken;
 
     /// How many bytes of the next command have already been checked, counted from the reader index.
     private int checkedBytes;
@@ -59,13 +59,14 @@ private boolean isBroken;
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
         try {
             if (isSkipping && !isBroken) {
-skip(in);
-} else if (!isBroken) {
+                skip(in);
+            } else if (!isBroken) {
                 List<Bytes> words = in.getByte(in.readerIndex()) == '*' ? readArray(in) : readLine(in);
                 if (!words.isEmpty()) {
-                    out.add(new RedisWords(words)); } else if (isSkipping) {
-out.add(TOO_LARGE);
-}
+                    out.add(new RedisWords(words));
+                } else if (isSkipping) {
+                    out.add(TOO_LARGE);
+                }
             }
         } catch (CommandException e) {
             isBroken = true;
@@ -112,8 +113,8 @@ out.add(TOO_LARGE);
             int at = start + checkedBytes;
             boolean isCount = checkedBytes == 0;
             if (!isCount) {
-requireWord(in, at);
-}
+                requireWord(in, at);
+            }
             int next = afterHeader(in, at);
             if (next < 0) {
                 return List.of();

@@ -63,10 +63,13 @@ class RespDecoderTest {
     @Test
     void theCommandAfterOneThatIsTooLargeIsReadWhereverTheInputIsSplit() {
         String word = "$1\r\na\r\n";
-        for (String large : List.of("*3\r\n" + word + "$60\r\n" + "PING\r\n".repeat(10) + "\r\n" + word, "*9\r\n" + word.repeat(9))) {
+        for (String large : List.of(
+                "*3\r\n" + word + "$60\r\n" + "PING\r\n".repeat(10) + "\r\n" + word, "*9\r\n" + word.repeat(9))) {
             String input = large + "*1\r\n" + word;
             for (int at = 1; at < input.length(); at++) {
-                assertThat(decode(input.substring(0, at), input.substring(at))).as("split at %d", at).containsExactly(RespDecoder.TOO_LARGE, words("a"));
+                assertThat(decode(input.substring(0, at), input.substring(at)))
+                        .as("split at %d", at)
+                        .containsExactly(RespDecoder.TOO_LARGE, words("a"));
             }
         }
     }

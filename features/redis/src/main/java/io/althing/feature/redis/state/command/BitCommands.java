@@ -1,23 +1,24 @@
 package io.althing.feature.redis.state.command;
 
-import io.althing.feature.redis.state.data.StringBytes;
-import io.althing.feature.redis.state.data.RedisKey;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Arrays;
-import io.althing.store.data.Bytes;
-import java.util.regex.Pattern;
-import io.althing.feature.redis.state.data.CommandException;
-import io.althing.feature.redis.state.reply.RedisReply;
-import org.jspecify.annotations.Nullable;
-import java.math.BigInteger;
-import static io.althing.feature.redis.state.command.RedisReplies.NULL;
-import static io.althing.feature.redis.state.command.RedisReplies.integer;
-import static io.althing.feature.redis.state.command.RedisReplies.array;
 import static io.althing.feature.redis.state.command.RedisCommand.Effect.READ;
 import static io.althing.feature.redis.state.command.RedisCommand.Effect.WRITE;
 import static io.althing.feature.redis.state.command.RedisCommand.ofKey;
+import static io.althing.feature.redis.state.command.RedisReplies.NULL;
+import static io.althing.feature.redis.state.command.RedisReplies.array;
+import static io.althing.feature.redis.state.command.RedisReplies.integer;
+
+import io.althing.feature.redis.state.data.CommandException;
+import io.althing.feature.redis.state.data.RedisKey;
+import io.althing.feature.redis.state.data.StringBytes;
+import io.althing.feature.redis.state.reply.RedisReply;
+import io.althing.store.data.Bytes;
+import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import java.util.function.IntBinaryOperator;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// The commands that treat a string as an array of bits. Bit 0 is the highest bit of the first byte.
 final class BitCommands {
@@ -96,7 +97,8 @@ final class BitCommands {
         for (int i = 0; i < bits; i++) {
             int at = (int) (offset % 8) + i;
             int mask = 0x80 >> (at % 8);
-            bytes[at / 8] = (byte) (((value >> (bits - 1 - i)) & 1) == 0 ? bytes[at / 8] & ~mask : bytes[at / 8] | mask);
+            bytes[at / 8] =
+                    (byte) (((value >> (bits - 1 - i)) & 1) == 0 ? bytes[at / 8] & ~mask : bytes[at / 8] | mask);
         }
         string.write(offset / 8, bytes);
     }
@@ -143,7 +145,8 @@ final class BitCommands {
         int unit = unit(words, 4);
         long end = words.size() > 3 ? words.integer(3) : -1;
         StringBytes string = run.string(run.key(words));
-        BitRange range = start < 0 && start > end && end < 0 ? new BitRange(1, 0) : range(start, end, unit, string.length());
+        BitRange range =
+                start < 0 && start > end && end < 0 ? new BitRange(1, 0) : range(start, end, unit, string.length());
         long count = 0;
         for (long at = range.first / 8; range.first <= range.last && at <= range.last / 8; at += CHUNK_BYTES) {
             for (byte each : chunk(string, range, at, 0)) {
@@ -196,7 +199,8 @@ final class BitCommands {
             throw new CommandException("ERR BITOP NOT must be called with a single source key.");
         }
         List<RedisKey> sources = words.from(3).stream().map(run.database::key).toList();
-        int length = sources.stream().mapToInt(key -> run.string(key).length()).max().orElseThrow();
+        int length =
+                sources.stream().mapToInt(key -> run.string(key).length()).max().orElseThrow();
         StringBytes.requireCopyable(length);
         run.keys().budget().write(length);
         byte[] result = new byte[length];
@@ -262,9 +266,11 @@ final class BitCommands {
             throw new CommandException("ERR BITFIELD_RO only supports the GET subcommand");
         }
         StringBytes string = run.string(run.key(words));
-        boolean grows = fields.stream().anyMatch(field -> !field.action.equals("get") && (field.offset + field.bits - 1) / 8 >= string.length());
-boolean hasChanged = false;
-boolean hasSucceeded = false;
+        boolean grows = fields.stream()
+                .anyMatch(
+                        field -> !field.action.equals("get") && (field.offset + field.bits - 1) / 8 >= string.length());
+        boolean hasChanged = false;
+        boolean hasSucceeded = false;
         var replies = new ArrayList<RedisReply>();
         for (Field field : fields) {
             long old = wrapped(field, read(string, field.offset, field.bits));
@@ -274,11 +280,16 @@ boolean hasSucceeded = false;
             }
             Long next = next(field, old);
             // As in Redis, the string grows even if the operation fails because of an overflow.
-            if ((next != null && next != old) || (field.offset + field.bits - 1) / 8 >= string.length()) { write(string, field.offset, field.bits, next == null ? old : next); hasChanged = true; }
-hasSucceeded |= next != null && (grows || next != old);
+            if ((next != null && next != old) || (field.offset + field.bits - 1) / 8 >= string.length()) {
+                write(string, field.offset, field.bits, next == null ? old : next);
+                hasChanged = true;
+            }
+            hasSucceeded |= next != null && (grows || next != old);
             replies.add(next == null ? NULL : integer(field.action.equals("set") ? old : next));
         }
-        if (hasChanged) { string.save(hasSucceeded ? new String[] {"setbit"} : new String[0]); }
+        if (hasChanged) {
+            string.save(hasSucceeded ? new String[] {"setbit"} : new String[0]);
+        }
         return array(replies.stream());
     }
 

@@ -221,7 +221,8 @@ final class EvalCommands {
             RedisCommand command = RedisCommands.find(words.name());
             if (command == null || command.featureLevel() > run.keys().featureLevel()) {
                 // A script can store this text, so it must not change below feature level 3.
-                return failure("ERR Unknown Redis command called from script" + (run.isAtThirdLevel() ? ": '" + words.quoted(0) + "'" : ""));
+                return failure("ERR Unknown Redis command called from script"
+                        + (run.isAtThirdLevel() ? ": '" + words.quoted(0) + "'" : ""));
             }
             if (!words.fits(command.arity())) {
                 return failure("ERR Wrong number of args calling Redis command from script");

@@ -1,6 +1,5 @@
 package io.althing.feature.redis.state.command;
 
-import java.util.Set;
 import static io.althing.feature.redis.state.command.RedisCommand.Effect.READ;
 import static io.althing.feature.redis.state.command.RedisCommand.Effect.TIMED_READ;
 import static io.althing.feature.redis.state.command.RedisCommand.Effect.WRITE;
@@ -17,6 +16,7 @@ import io.althing.feature.redis.state.data.RedisValue;
 import io.althing.feature.redis.state.reply.RedisReply;
 import io.althing.store.module.ClusterTime;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 
 /// The commands that set and read the expiry of keys, and `TIME`.
@@ -76,7 +76,9 @@ final class ExpiryCommands {
     }
 
     /// Parses the options `NX`, `XX`, `GT` and `LT`, which follow the time and end before `end`.
-    static Set<String> conditions(RedisWords words, int end) { var options = new TreeSet<String>(); for (int i = 3; i < end; i++) {
+    static Set<String> conditions(RedisWords words, int end) {
+        var options = new TreeSet<String>();
+        for (int i = 3; i < end; i++) {
             if (!List.of("nx", "xx", "gt", "lt").contains(words.option(i))) {
                 throw new CommandException("ERR Unsupported option " + words.quoted(i));
             }
@@ -89,11 +91,11 @@ final class ExpiryCommands {
             throw new CommandException("ERR GT and LT options at the same time are not compatible");
         }
         return options;
-}
+    }
 
-private static RedisReply expire(RedisExecution run, RedisWords words, String unit) {
-Set<String> conditions = conditions(words, words.size());
-long deadline = deadline(run, words, 2, unit);
+    private static RedisReply expire(RedisExecution run, RedisWords words, String unit) {
+        Set<String> conditions = conditions(words, words.size());
+        long deadline = deadline(run, words, 2, unit);
         RedisKey key = run.key(words);
         RedisValue value = run.database.find(key);
         if (value == null) {
@@ -129,7 +131,7 @@ long deadline = deadline(run, words, 2, unit);
         } else {
             // As in Redis, a key can get an expiry while the memory is full. That adds one row to an index at most.
             run.workspace().runOutsideQuota(() -> run.database.put(key, value.withExpiry(deadline)));
-run.database.notify('g', "expire", key);
+            run.database.notify('g', "expire", key);
         }
     }
 
@@ -143,7 +145,9 @@ run.database.notify('g', "expire", key);
 
     /// Returns an expiry as the remaining time or as a date, rounded to a unit.
     static long shown(RedisExecution run, long expiry, long unitMillis, boolean isRemaining) {
-        long millis = isRemaining ? Expiries.remainingMillis(run.workspace().time(), expiry) : Expiries.dateMillis(run.database.keys().time(), expiry);
+        long millis = isRemaining
+                ? Expiries.remainingMillis(run.workspace().time(), expiry)
+                : Expiries.dateMillis(run.database.keys().time(), expiry);
         return millis / unitMillis + 2 * (millis % unitMillis) / unitMillis;
     }
 
@@ -154,7 +158,7 @@ run.database.notify('g', "expire", key);
             return flag(false);
         }
         run.database.put(key, value.withExpiry(0));
-run.database.notify('g', "persist", key);
+        run.database.notify('g', "persist", key);
         return flag(true);
     }
 }

@@ -1,35 +1,37 @@
 package io.althing.feature.redis.state.command;
 
-import io.althing.feature.redis.state.data.RedisKey;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import io.althing.store.data.Bytes;
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
-import io.althing.feature.redis.state.data.CommandException;
-import io.althing.feature.redis.state.reply.RedisReply;
-import io.althing.feature.redis.state.data.RedisTables.Part;
-import java.util.TreeMap;
-import io.althing.feature.redis.state.data.FieldExpiries;
-import java.util.LinkedHashSet;
-import java.util.function.Function;
-import io.althing.feature.redis.state.data.RedisValue;
-import static io.althing.feature.redis.state.data.RedisTables.FIELDS;
-import static io.althing.feature.redis.state.command.RedisReplies.integer;
-import static io.althing.feature.redis.state.command.RedisReplies.flag;
-import static io.althing.feature.redis.state.command.RedisReplies.bulk;
-import static io.althing.feature.redis.state.command.RedisReplies.array;
 import static io.althing.feature.redis.state.command.RedisCommand.Effect.READ;
-import static io.althing.feature.redis.state.command.RedisCommand.Effect.WRITE;
 import static io.althing.feature.redis.state.command.RedisCommand.Effect.REMOVE;
 import static io.althing.feature.redis.state.command.RedisCommand.Effect.TIMED_READ;
+import static io.althing.feature.redis.state.command.RedisCommand.Effect.WRITE;
 import static io.althing.feature.redis.state.command.RedisCommand.ofKey;
+import static io.althing.feature.redis.state.command.RedisReplies.array;
+import static io.althing.feature.redis.state.command.RedisReplies.bulk;
+import static io.althing.feature.redis.state.command.RedisReplies.flag;
+import static io.althing.feature.redis.state.command.RedisReplies.integer;
+import static io.althing.feature.redis.state.data.RedisTables.FIELDS;
 import static io.althing.feature.redis.state.data.RedisValue.Type.HASH;
 /// The commands for the expiries of the fields of a hash. An instance works on one hash.
+
+import io.althing.feature.redis.state.data.CommandException;
+import io.althing.feature.redis.state.data.FieldExpiries;
+import io.althing.feature.redis.state.data.RedisKey;
+import io.althing.feature.redis.state.data.RedisTables.Part;
+import io.althing.feature.redis.state.data.RedisValue;
+import io.althing.feature.redis.state.reply.RedisReply;
+import io.althing.store.data.Bytes;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
 final class FieldExpiryCommands {
-    private static final Map<String, String> UNITS = new TreeMap<>(
-            Map.of("hexpire", "ex", "hpexpire", "px", "hexpireat", "exat", "hpexpireat", "pxat"));
+    private static final Map<String, String> UNITS =
+            new TreeMap<>(Map.of("hexpire", "ex", "hpexpire", "px", "hexpireat", "exat", "hpexpireat", "pxat"));
 
     private static final int NO_FIELD = -2;
     private static final int NO_EXPIRY = -1;

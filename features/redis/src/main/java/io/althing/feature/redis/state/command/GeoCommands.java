@@ -1,38 +1,40 @@
 package io.althing.feature.redis.state.command;
 
-import io.althing.feature.redis.state.reply.RedisReply;
-import io.althing.feature.redis.state.data.RedisTables.Part;
-import io.althing.feature.redis.state.data.RedisTables.Ranked;
-import java.math.RoundingMode;
-import java.util.stream.Stream;
-import java.util.TreeSet;
-import io.althing.store.data.Bytes;
-import java.util.Locale;
-import java.util.Comparator;
-import io.althing.feature.redis.state.data.RedisTables.Score;
-import java.util.function.Function;
-import java.util.List;
-import java.util.ArrayList;
-import java.util.stream.IntStream;
-import io.althing.feature.redis.state.data.CommandException;
-import org.jspecify.annotations.Nullable;
-import java.util.Set;
-import io.althing.feature.redis.state.data.GeoPoint;
-import io.althing.feature.redis.state.data.RedisKey;
-import java.math.BigDecimal;
-import static io.althing.feature.redis.state.data.RedisTables.SCORES;
-import static io.althing.feature.redis.state.command.RedisReplies.NULL;
-import static io.althing.feature.redis.state.command.RedisReplies.NULL_ARRAY;
-import static io.althing.feature.redis.state.command.RedisReplies.integer;
-import static io.althing.feature.redis.state.command.RedisReplies.bulk;
-import static io.althing.feature.redis.state.command.RedisReplies.array;
-import static io.althing.feature.redis.state.command.RedisReplies.text;
 import static io.althing.feature.redis.state.command.RedisCommand.Effect.READ;
 import static io.althing.feature.redis.state.command.RedisCommand.Effect.WRITE;
 import static io.althing.feature.redis.state.command.RedisCommand.ofKey;
+import static io.althing.feature.redis.state.command.RedisReplies.NULL;
+import static io.althing.feature.redis.state.command.RedisReplies.NULL_ARRAY;
+import static io.althing.feature.redis.state.command.RedisReplies.array;
+import static io.althing.feature.redis.state.command.RedisReplies.bulk;
+import static io.althing.feature.redis.state.command.RedisReplies.integer;
+import static io.althing.feature.redis.state.command.RedisReplies.text;
+import static io.althing.feature.redis.state.data.RedisTables.SCORES;
 import static io.althing.feature.redis.state.data.RedisValue.Type.ZSET;
 /// The commands for places, which are members of a sorted set. An instance holds the options of one
 /// search. A search examines all members, because a key has few.
+
+import io.althing.feature.redis.state.data.CommandException;
+import io.althing.feature.redis.state.data.GeoPoint;
+import io.althing.feature.redis.state.data.RedisKey;
+import io.althing.feature.redis.state.data.RedisTables.Part;
+import io.althing.feature.redis.state.data.RedisTables.Ranked;
+import io.althing.feature.redis.state.data.RedisTables.Score;
+import io.althing.feature.redis.state.reply.RedisReply;
+import io.althing.store.data.Bytes;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 final class GeoCommands {
     private static final int PLACE_STEPS = 20;
     private static final int PRINT_STEPS = 200;
@@ -68,18 +70,27 @@ final class GeoCommands {
                 ofKey("geopos", -2, READ, (run, words) -> each(run, words, NULL_ARRAY, GeoCommands::coordinates)),
                 ofKey("geohash", -2, READ, (run, words) -> each(run, words, NULL, point -> text(point.geohash()))),
                 ofKey("georadius", -6, WRITE, GeoCommands::radius),
-ofKey("georadius_ro", -6, READ, GeoCommands::radius),
-ofKey("georadiusbymember", -5, WRITE, GeoCommands::radius),
-ofKey("georadiusbymember_ro", -5, READ, GeoCommands::radius),
-ofKey("geosearch", -7, READ, (run, words) -> new GeoCommands(run, words).reply()),
-                new RedisCommand("geosearchstore", -8, WRITE, 2, 1, (run, words) -> new GeoCommands(run, words.without(1)).store(run.key(words))));
+                ofKey("georadius_ro", -6, READ, GeoCommands::radius),
+                ofKey("georadiusbymember", -5, WRITE, GeoCommands::radius),
+                ofKey("georadiusbymember_ro", -5, READ, GeoCommands::radius),
+                ofKey("geosearch", -7, READ, (run, words) -> new GeoCommands(run, words).reply()),
+                new RedisCommand(
+                        "geosearchstore",
+                        -8,
+                        WRITE,
+                        2,
+                        1,
+                        (run, words) ->
+                                new GeoCommands(run, words.without(1)).store(run.key(words), "geosearchstore")));
     }
 
     private static GeoPoint point(RedisExecution run, RedisWords words, int position) {
-        run.step(PLACE_STEPS + (words.get(position).length() + words.get(position + 1).length()) / 2);
+        run.step(PLACE_STEPS
+                + (words.get(position).length() + words.get(position + 1).length()) / 2);
         var point = new GeoPoint(words.real(position), words.real(position + 1));
         if (!point.isValid()) {
-            throw new CommandException(String.format(Locale.ROOT, "ERR invalid longitude,latitude pair %f,%f", point.longitude(), point.latitude()));
+            throw new CommandException(String.format(
+                    Locale.ROOT, "ERR invalid longitude,latitude pair %f,%f", point.longitude(), point.latitude()));
         }
         return point;
     }
@@ -102,36 +113,46 @@ ofKey("geosearch", -7, READ, (run, words) -> new GeoCommands(run, words).reply()
         return run.run(new RedisWords(add));
     }
 
-    /// Runs one of the older `GEORADIUS` commands as the equivalent search, which also checks the
-    /// permissions for the key of `STORE`.
+    /// Runs one of the older `GEORADIUS` commands as the equivalent search.
     private static RedisReply radius(RedisExecution run, RedisWords words) {
         boolean isByMember = words.name().contains("member");
         int radiusAt = isByMember ? 3 : 4;
-        var search = new ArrayList<>(List.of(words.get(1), Bytes.utf8(isByMember ? "frommember" : "fromlonlat")));
+        var search = new ArrayList<>(
+                List.of(words.get(0), words.get(1), Bytes.utf8(isByMember ? "frommember" : "fromlonlat")));
         search.addAll(words.words().subList(2, radiusAt));
-        search.addAll(List.of(Bytes.utf8("byradius"), words.get(radiusAt), words.get(radiusAt + 1)));
-        List<Bytes> start = List.of(Bytes.utf8("geosearch"));
+        // Redis does not parse the radius if the key of the member is missing.
+        boolean hasRadius = !isByMember || run.database.find(run.key(words)) != null;
+        search.addAll(List.of(
+                Bytes.utf8("byradius"),
+                hasRadius ? words.get(radiusAt) : Bytes.utf8("0"),
+                hasRadius ? words.get(radiusAt + 1) : Bytes.utf8("m")));
+        RedisKey target = null;
         for (int i = radiusAt + 2; i < words.size(); i++) {
-            boolean isStore = List.of("store", "storedist").contains(words.option(i)) && !words.name().endsWith("_ro");
+            boolean isStore = List.of("store", "storedist").contains(words.option(i))
+                    && !words.name().endsWith("_ro");
             if (!isStore || words.option(i).equals("storedist")) {
                 search.add(words.get(i));
             }
             if (isStore) {
-                start = List.of(Bytes.utf8("geosearchstore"), words.get(++i));
+                target = run.allowedKey(words.get(++i), true);
             }
         }
-        search.addAll(0, start);
-        return run.run(new RedisWords(search));
+        var command = new GeoCommands(run, new RedisWords(search));
+        return target == null ? command.reply() : command.store(target, "georadiusstore");
     }
 
     private static @Nullable GeoPoint placeOf(RedisExecution run, RedisKey key, Bytes name) {
         run.step(PRINT_STEPS);
-        return SCORES.get(run.keys(), new Part(key, name)) instanceof Score score ? GeoPoint.ofScore(score.value()) : null;
+        return SCORES.get(run.keys(), new Part(key, name)) instanceof Score score
+                ? GeoPoint.ofScore(score.value())
+                : null;
     }
 
-    private static RedisReply each(RedisExecution run, RedisWords words, RedisReply missing, Function<GeoPoint, RedisReply> reply) {
+    private static RedisReply each(
+            RedisExecution run, RedisWords words, RedisReply missing, Function<GeoPoint, RedisReply> reply) {
         RedisKey key = run.key(words, ZSET);
-        return array(words.from(2).stream().map(name -> placeOf(run, key, name) instanceof GeoPoint point ? reply.apply(point) : missing));
+        return array(words.from(2).stream()
+                .map(name -> placeOf(run, key, name) instanceof GeoPoint point ? reply.apply(point) : missing));
     }
 
     private static RedisReply coordinates(GeoPoint point) {
@@ -158,7 +179,8 @@ ofKey("geosearch", -7, READ, (run, words) -> new GeoCommands(run, words).reply()
         }
         double unit = words.size() == 5 ? unitMeters(words, 4) : 1;
         RedisKey key = run.key(words, ZSET);
-        return placeOf(run, key, words.get(2)) instanceof GeoPoint one && placeOf(run, key, words.get(3)) instanceof GeoPoint other
+        return placeOf(run, key, words.get(2)) instanceof GeoPoint one
+                        && placeOf(run, key, words.get(3)) instanceof GeoPoint other
                 ? rounded(one.metersTo(other) / unit)
                 : NULL;
     }
@@ -174,7 +196,9 @@ ofKey("geosearch", -7, READ, (run, words) -> new GeoCommands(run, words).reply()
             default -> isStore && option.equals("storedist") ? 0 : words.size();
         };
         options.add(option);
-        if (at + arguments >= words.size() || options.containsAll(List.of("frommember", "fromlonlat")) || options.containsAll(List.of("byradius", "bybox"))) {
+        if (at + arguments >= words.size()
+                || options.containsAll(List.of("frommember", "fromlonlat"))
+                || options.containsAll(List.of("byradius", "bybox"))) {
             throw CommandException.syntax();
         }
         switch (option) {
@@ -201,7 +225,9 @@ ofKey("geosearch", -7, READ, (run, words) -> new GeoCommands(run, words).reply()
 
     private void parseSize(int at, List<String> names) {
         run.step(PRINT_STEPS);
-        size = IntStream.range(0, names.size()).mapToObj(i -> RedisNumbers.realOf(words.text(at + 1 + i))).toList();
+        size = IntStream.range(0, names.size())
+                .mapToObj(i -> RedisNumbers.realOf(words.text(at + 1 + i)))
+                .toList();
         if (size.contains(Double.NaN)) {
             throw new CommandException("ERR need numeric " + names.get(size.indexOf(Double.NaN)));
         }
@@ -217,13 +243,16 @@ ofKey("geosearch", -7, READ, (run, words) -> new GeoCommands(run, words).reply()
             at += 1 + parseOption(at, isStore);
         }
         if (isStore && DETAILS.stream().anyMatch(options::contains)) {
-            throw new CommandException("ERR GEOSEARCHSTORE is not compatible with WITHDIST, WITHHASH and WITHCOORD options");
+            throw new CommandException(
+                    "ERR GEOSEARCHSTORE is not compatible with WITHDIST, WITHHASH and WITHCOORD options");
         }
         if (!options.contains("frommember") && !options.contains("fromlonlat")) {
-            throw new CommandException("ERR exactly one of FROMMEMBER or FROMLONLAT can be specified for " + words.quoted(0));
+            throw new CommandException(
+                    "ERR exactly one of FROMMEMBER or FROMLONLAT can be specified for " + words.quoted(0));
         }
         if (size.isEmpty()) {
-            throw new CommandException("ERR exactly one of BYRADIUS, BYBOX and BYPOLYGON can be specified for " + words.quoted(0));
+            throw new CommandException(
+                    "ERR exactly one of BYRADIUS, BYBOX and BYPOLYGON can be specified for " + words.quoted(0));
         }
         if (options.contains("any") && !options.contains("count")) {
             throw new CommandException("ERR the ANY argument requires COUNT argument");
@@ -235,7 +264,8 @@ ofKey("geosearch", -7, READ, (run, words) -> new GeoCommands(run, words).reply()
             return centre.metersTo(point) <= size.getFirst() * unitMeters;
         }
         var corner = new GeoPoint(centre.longitude(), point.latitude());
-        return point.metersTo(corner) <= size.getFirst() * unitMeters / 2 && centre.metersTo(corner) <= size.getLast() * unitMeters / 2;
+        return point.metersTo(corner) <= size.getFirst() * unitMeters / 2
+                && centre.metersTo(corner) <= size.getLast() * unitMeters / 2;
     }
 
     private List<Found> search() {
@@ -258,7 +288,9 @@ ofKey("geosearch", -7, READ, (run, words) -> new GeoCommands(run, words).reply()
         List<String> details = DETAILS.stream().filter(options::contains).toList();
         return array(search().stream().map(each -> {
             RedisReply name = bulk(each.member.member());
-            return details.isEmpty() ? name : array(Stream.concat(Stream.of(name), details.stream().map(detail -> detail(detail, each))));
+            return details.isEmpty()
+                    ? name
+                    : array(Stream.concat(Stream.of(name), details.stream().map(detail -> detail(detail, each))));
         }));
     }
 
@@ -271,11 +303,13 @@ ofKey("geosearch", -7, READ, (run, words) -> new GeoCommands(run, words).reply()
         };
     }
 
-    private RedisReply store(RedisKey target) {
+    private RedisReply store(RedisKey target, String event) {
         parse(true);
         List<Ranked> members = search().stream()
-                .map(each -> options.contains("storedist") ? new Ranked(key, Ranked.orderOf(each.meters / unitMeters), each.member.member()) : each.member)
+                .map(each -> options.contains("storedist")
+                        ? new Ranked(key, Ranked.orderOf(each.meters / unitMeters), each.member.member())
+                        : each.member)
                 .toList();
-        return SortedSetRanges.store(run, target, members, "geosearchstore");
+        return SortedSetRanges.store(run, target, members, event);
     }
 }

@@ -1,15 +1,10 @@
 package io.althing.feature.redis.state.command;
 
-import java.util.ArrayList;
-import io.althing.feature.redis.state.data.FieldExpiries;
-import java.util.function.Function;
-import static io.althing.feature.redis.state.data.RedisTables.SCORES;
-import static io.althing.feature.redis.state.command.RedisReplies.NULL;
-import static io.althing.feature.redis.state.data.RedisValue.Type.ZSET;
 import static io.althing.feature.redis.state.command.RedisCommand.Effect.READ;
 import static io.althing.feature.redis.state.command.RedisCommand.Effect.REMOVE;
 import static io.althing.feature.redis.state.command.RedisCommand.Effect.WRITE;
 import static io.althing.feature.redis.state.command.RedisCommand.ofKey;
+import static io.althing.feature.redis.state.command.RedisReplies.NULL;
 import static io.althing.feature.redis.state.command.RedisReplies.OK;
 import static io.althing.feature.redis.state.command.RedisReplies.array;
 import static io.althing.feature.redis.state.command.RedisReplies.bulk;
@@ -17,9 +12,12 @@ import static io.althing.feature.redis.state.command.RedisReplies.flag;
 import static io.althing.feature.redis.state.command.RedisReplies.integer;
 import static io.althing.feature.redis.state.command.RedisReplies.map;
 import static io.althing.feature.redis.state.data.RedisTables.FIELDS;
+import static io.althing.feature.redis.state.data.RedisTables.SCORES;
 import static io.althing.feature.redis.state.data.RedisValue.Type.HASH;
+import static io.althing.feature.redis.state.data.RedisValue.Type.ZSET;
 
 import io.althing.feature.redis.state.data.CommandException;
+import io.althing.feature.redis.state.data.FieldExpiries;
 import io.althing.feature.redis.state.data.RedisDatabase;
 import io.althing.feature.redis.state.data.RedisKey;
 import io.althing.feature.redis.state.data.RedisTables.Content;
@@ -29,7 +27,9 @@ import io.althing.feature.redis.state.reply.RedisReply;
 import io.althing.platform.state.Row;
 import io.althing.platform.state.Table;
 import io.althing.store.data.Bytes;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 final class HashCommands {
     private static final int RANDOM_STEPS = 10;
 
-private HashCommands() {}
+    private HashCommands() {}
 
     static List<RedisCommand> all() {
         return List.of(
@@ -79,14 +79,27 @@ private HashCommands() {}
 
     static List<RedisCommand> ofThirdLevel() {
         return List.of(
-                ofKey("hrandfield", -2, READ, (run, words) -> random(run, words, HASH, FIELDS, content -> bulk(content.bytes()))),
-                ofKey("zrandmember", -2, READ, (run, words) -> random(run, words, ZSET, SCORES, score -> new RedisReply.Real(score.value()))));
+                ofKey(
+                        "hrandfield",
+                        -2,
+                        READ,
+                        (run, words) -> random(run, words, HASH, FIELDS, content -> bulk(content.bytes()))),
+                ofKey(
+                        "zrandmember",
+                        -2,
+                        READ,
+                        (run, words) -> random(run, words, ZSET, SCORES, score -> new RedisReply.Real(score.value()))));
     }
 
     /// Returns random fields of a hash, or random members of a sorted set.
     ///
     /// @param valueOf returns the value that follows the name of an element in the reply
-    private static <V> RedisReply random(RedisExecution run, RedisWords words, RedisValue.Type type, Table<Part, V> table, Function<V, RedisReply> valueOf) {
+    private static <V> RedisReply random(
+            RedisExecution run,
+            RedisWords words,
+            RedisValue.Type type,
+            Table<Part, V> table,
+            Function<V, RedisReply> valueOf) {
         long count = words.size() > 2 ? words.signedCount(2) : 1;
         boolean hasValues = words.size() == 4 && words.option(3).equals(type == HASH ? "withvalues" : "withscores");
         if (words.size() > 3 && !hasValues) {
@@ -95,7 +108,8 @@ private HashCommands() {}
         if (hasValues && Math.abs(count) > Long.MAX_VALUE / 2) {
             throw new CommandException("ERR value is out of range");
         }
-        List<Row<Part, V>> rows = table.where(run.key(words, type)).scan(run.keys()).toList();
+        List<Row<Part, V>> rows =
+                table.where(run.key(words, type)).scan(run.keys()).toList();
         long wanted = count < 0 && !rows.isEmpty() ? -count : Math.min(Math.abs(count), rows.size());
         RedisDatabase.requireAtMost(wanted, RedisDatabase.ELEMENTS_MAX, "random elements in a reply");
         run.step(wanted * RANDOM_STEPS);
@@ -157,7 +171,9 @@ private HashCommands() {}
         for (int i = 2; i < words.size(); i += 2) {
             added += FIELDS.contains(run.keys(), new Part(key, words.get(i))) ? 0 : 1;
             put(run, key, words.get(i), words.get(i + 1));
-FieldExpiries.clear(run.workspace(), value, new Part(key, words.get(i))); } run.database.changed(key, value, "hset");
+            FieldExpiries.clear(run.workspace(), value, new Part(key, words.get(i)));
+        }
+        run.database.changed(key, value, "hset");
         return added;
     }
 
@@ -177,7 +193,8 @@ FieldExpiries.clear(run.workspace(), value, new Part(key, words.get(i))); } run.
                 : 0;
         long sum = RedisNumbers.add(old, by);
         put(run, key, words.get(2), RedisNumbers.bytesOf(sum));
-        run.database.changed(key, value, "hincrby"); return integer(sum);
+        run.database.changed(key, value, "hincrby");
+        return integer(sum);
     }
 
     private static RedisReply incrementFloat(RedisExecution run, RedisWords words) {
@@ -192,7 +209,8 @@ FieldExpiries.clear(run.workspace(), value, new Part(key, words.get(i))); } run.
         }
         Bytes sum = RedisNumbers.addFloats(old, words.text(3), run.keys().budget());
         put(run, key, words.get(2), sum);
-        run.database.changed(key, value, "hincrbyfloat"); return bulk(sum);
+        run.database.changed(key, value, "hincrbyfloat");
+        return bulk(sum);
     }
 
     /// Deletes the hash fields or sorted-set members that the command names after its key.
@@ -204,10 +222,12 @@ FieldExpiries.clear(run.workspace(), value, new Part(key, words.get(i))); } run.
             if (table.contains(run.keys(), new Part(key, name))) {
                 table.delete(run.workspace(), new Part(key, name));
                 FieldExpiries.clear(run.workspace(), value, new Part(key, name));
-deleted++;
+                deleted++;
             }
         }
         if (deleted > 0) {
-            run.database.changed(key, value, type == HASH ? "hdel" : "zrem"); } return integer(deleted);
+            run.database.changed(key, value, type == HASH ? "hdel" : "zrem");
+        }
+        return integer(deleted);
     }
 }

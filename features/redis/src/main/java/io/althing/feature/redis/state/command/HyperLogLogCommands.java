@@ -1,19 +1,21 @@
 package io.althing.feature.redis.state.command;
 
-import io.althing.feature.redis.state.data.RedisKey;
-import io.althing.store.data.Bytes;
-import java.util.List;
-import io.althing.feature.redis.state.data.RedisValue;
-import io.althing.feature.redis.state.reply.RedisReply;
-import io.althing.feature.redis.state.data.HyperLogLog;
-import static io.althing.feature.redis.state.command.RedisReplies.OK;
-import static io.althing.feature.redis.state.command.RedisReplies.integer;
-import static io.althing.feature.redis.state.command.RedisReplies.flag;
 import static io.althing.feature.redis.state.command.RedisCommand.Effect.READ;
 import static io.althing.feature.redis.state.command.RedisCommand.Effect.WRITE;
 import static io.althing.feature.redis.state.command.RedisCommand.ofKey;
+import static io.althing.feature.redis.state.command.RedisReplies.OK;
+import static io.althing.feature.redis.state.command.RedisReplies.flag;
+import static io.althing.feature.redis.state.command.RedisReplies.integer;
 import static io.althing.feature.redis.state.data.RedisValue.Type.STRING;
 /// The commands that estimate how many distinct elements a key has seen.
+
+import io.althing.feature.redis.state.data.HyperLogLog;
+import io.althing.feature.redis.state.data.RedisKey;
+import io.althing.feature.redis.state.data.RedisValue;
+import io.althing.feature.redis.state.reply.RedisReply;
+import io.althing.store.data.Bytes;
+import java.util.List;
+
 final class HyperLogLogCommands {
     /// The cost of decoding, encoding or counting the registers.
     private static final int PASS_STEPS = HyperLogLog.REGISTERS / 16;
@@ -23,7 +25,13 @@ final class HyperLogLogCommands {
     static List<RedisCommand> ofThirdLevel() {
         return List.of(
                 ofKey("pfadd", -2, WRITE, HyperLogLogCommands::add),
-                new RedisCommand("pfcount", -2, READ, -1, 1, (run, words) -> integer(union(run, words.from(1)).count())),
+                new RedisCommand(
+                        "pfcount",
+                        -2,
+                        READ,
+                        -1,
+                        1,
+                        (run, words) -> integer(union(run, words.from(1)).count())),
                 new RedisCommand("pfmerge", -2, WRITE, -1, 1, HyperLogLogCommands::merge));
     }
 

@@ -1,27 +1,29 @@
 package io.althing.feature.redis.state.command;
 
-import io.althing.store.cluster.FeatureLevel;
-import io.althing.feature.redis.state.data.RedisKey;
-import java.util.List;
-import io.althing.store.module.Workspace;
-import io.althing.feature.redis.state.data.CommandException;
-import io.althing.feature.redis.state.reply.RedisReply;
-import io.althing.feature.redis.state.data.RedisTables.Part;
-import io.althing.feature.redis.state.data.FieldExpiries;
-import io.althing.feature.redis.state.data.RedisTables;
-import io.althing.feature.redis.state.data.RedisValue;
-import io.althing.feature.redis.state.data.RedisTables.Position;
-import static io.althing.feature.redis.state.data.RedisTables.FIELDS;
-import static io.althing.feature.redis.state.data.RedisTables.ITEMS;
-import static io.althing.feature.redis.state.data.RedisTables.SCORES;
-import static io.althing.feature.redis.state.data.RedisTables.MEMBERS;
-import static io.althing.feature.redis.state.data.RedisTables.FIELD_EXPIRIES;
-import static io.althing.feature.redis.state.command.RedisReplies.OK;
-import static io.althing.feature.redis.state.command.RedisReplies.flag;
 import static io.althing.feature.redis.state.command.RedisCommand.Effect.WRITE;
 import static io.althing.feature.redis.state.command.RedisCommand.ofKey;
+import static io.althing.feature.redis.state.command.RedisReplies.OK;
+import static io.althing.feature.redis.state.command.RedisReplies.flag;
+import static io.althing.feature.redis.state.data.RedisTables.FIELDS;
+import static io.althing.feature.redis.state.data.RedisTables.FIELD_EXPIRIES;
+import static io.althing.feature.redis.state.data.RedisTables.ITEMS;
+import static io.althing.feature.redis.state.data.RedisTables.MEMBERS;
+import static io.althing.feature.redis.state.data.RedisTables.SCORES;
 import static io.althing.feature.redis.state.data.RedisValue.Type.SET;
 /// The commands that rename, copy and move a key of any type.
+
+import io.althing.feature.redis.state.data.CommandException;
+import io.althing.feature.redis.state.data.FieldExpiries;
+import io.althing.feature.redis.state.data.RedisKey;
+import io.althing.feature.redis.state.data.RedisTables;
+import io.althing.feature.redis.state.data.RedisTables.Part;
+import io.althing.feature.redis.state.data.RedisTables.Position;
+import io.althing.feature.redis.state.data.RedisValue;
+import io.althing.feature.redis.state.reply.RedisReply;
+import io.althing.store.cluster.FeatureLevel;
+import io.althing.store.module.Workspace;
+import java.util.List;
+
 final class KeyCopies {
     private static final String SAME_KEY = "ERR source and destination objects are the same";
 
@@ -114,7 +116,8 @@ final class KeyCopies {
         }
         if (value.hasExpiringFields()) {
             for (var row : FIELD_EXPIRIES.where(from).rows(keys, Integer.MAX_VALUE)) {
-                FieldExpiries.set(keys, value, new Part(to, row.key().name()), row.value().expiresAtMillis());
+                FieldExpiries.set(
+                        keys, value, new Part(to, row.key().name()), row.value().expiresAtMillis());
             }
         }
         if (isMove) {

@@ -1,12 +1,5 @@
 package io.althing.feature.redis.state.command;
 
-import io.althing.feature.redis.state.data.RedisTables.Content;
-import io.althing.feature.redis.state.data.RedisTables.Part;
-import io.althing.store.data.Bytes;
-import io.althing.feature.redis.state.data.RedisGlob;
-import io.althing.feature.redis.state.data.Notifications;
-import io.althing.platform.state.Row;
-import io.althing.feature.redis.state.data.SubscriberCount;
 import static io.althing.feature.redis.state.command.RedisCommand.Effect.READ;
 import static io.althing.feature.redis.state.command.RedisCommand.Effect.REMOVE;
 import static io.althing.feature.redis.state.command.RedisCommand.Effect.WRITE;
@@ -19,19 +12,23 @@ import static io.althing.feature.redis.state.command.RedisReplies.bulk;
 import static io.althing.feature.redis.state.command.RedisReplies.flag;
 import static io.althing.feature.redis.state.command.RedisReplies.integer;
 import static io.althing.feature.redis.state.data.RedisTables.FIELDS;
-import static io.althing.feature.redis.state.data.RedisTables.ITEMS;
 import static io.althing.feature.redis.state.data.RedisTables.KEYS;
-import static io.althing.feature.redis.state.data.RedisTables.SCORES;
 
 import io.althing.feature.redis.state.data.CommandException;
+import io.althing.feature.redis.state.data.Notifications;
+import io.althing.feature.redis.state.data.RedisGlob;
 import io.althing.feature.redis.state.data.RedisKey;
 import io.althing.feature.redis.state.data.RedisRights;
 import io.althing.feature.redis.state.data.RedisTables;
+import io.althing.feature.redis.state.data.RedisTables.Content;
+import io.althing.feature.redis.state.data.RedisTables.Part;
 import io.althing.feature.redis.state.data.RedisValue;
+import io.althing.feature.redis.state.data.SubscriberCount;
 import io.althing.feature.redis.state.reply.RedisReply;
+import io.althing.platform.state.Row;
 import io.althing.platform.state.Slice;
+import io.althing.store.data.Bytes;
 import io.althing.store.data.Limit;
-import io.althing.store.module.Workspace;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -45,10 +42,10 @@ final class KeyspaceCommands {
 
     private static final int DEFAULT_SAMPLES = 5;
 
-/// About what the row of an element takes besides its name and its content.
-private static final int ELEMENT_BYTES = 32;
+    /// About what the row of an element takes besides its name and its content.
+    private static final int ELEMENT_BYTES = 32;
 
-private KeyspaceCommands() {}
+    private KeyspaceCommands() {}
 
     static List<RedisCommand> all() {
         return List.of(
@@ -127,10 +124,14 @@ private KeyspaceCommands() {}
         }
         long samples = words.size() == 3 ? DEFAULT_SAMPLES : words.integer(4);
         var elements = RedisTables.elementsOf(key, value.type());
-        double average = elements.rows(run.keys(), samples == 0 ? Integer.MAX_VALUE : (int) Math.min(samples, Integer.MAX_VALUE)).stream().mapToInt(KeyspaceCommands::sizeOf)
+        double average = elements
+                .rows(run.keys(), samples == 0 ? Integer.MAX_VALUE : (int) Math.min(samples, Integer.MAX_VALUE))
+                .stream()
+                .mapToInt(KeyspaceCommands::sizeOf)
                 .average()
                 .orElse(0);
-        return integer((long) key.name().length() + value.text().length() + (long) (average * elements.count(run.keys())));
+        return integer(
+                (long) key.name().length() + value.text().length() + (long) (average * elements.count(run.keys())));
     }
 
     private static int sizeOf(Row<?, ?> element) {
@@ -139,7 +140,9 @@ private KeyspaceCommands() {}
             case RedisTables.SetMember member -> member.name();
             default -> Bytes.EMPTY;
         };
-        return ELEMENT_BYTES + name.length() + (element.value() instanceof Content content ? content.bytes().length() : 0);
+        return ELEMENT_BYTES
+                + name.length()
+                + (element.value() instanceof Content content ? content.bytes().length() : 0);
     }
 
     /// Removes the key in which a command stores its result, and returns whether there is anything to
@@ -187,7 +190,9 @@ private KeyspaceCommands() {}
     static boolean delete(RedisExecution run, RedisKey key) {
         RedisValue value = run.database.find(key);
         if (value != null) {
-            run.database.delete(key, value); } return value != null;
+            run.database.delete(key, value);
+        }
+        return value != null;
     }
 
     private static RedisReply deleteAll(RedisExecution run, RedisWords words) {

@@ -1,14 +1,10 @@
 package io.althing.feature.redis.state.command;
 
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import io.althing.feature.redis.state.data.IndexWindow;
-import static io.althing.feature.redis.state.command.RedisCommand.withoutKey;
-import java.util.function.BiFunction;
 import static io.althing.feature.redis.state.command.RedisCommand.Effect.READ;
 import static io.althing.feature.redis.state.command.RedisCommand.Effect.REMOVE;
 import static io.althing.feature.redis.state.command.RedisCommand.Effect.WRITE;
 import static io.althing.feature.redis.state.command.RedisCommand.ofKey;
+import static io.althing.feature.redis.state.command.RedisCommand.withoutKey;
 import static io.althing.feature.redis.state.command.RedisReplies.NULL;
 import static io.althing.feature.redis.state.command.RedisReplies.NULL_ARRAY;
 import static io.althing.feature.redis.state.command.RedisReplies.OK;
@@ -19,6 +15,7 @@ import static io.althing.feature.redis.state.data.RedisTables.ITEMS;
 import static io.althing.feature.redis.state.data.RedisValue.Type.LIST;
 
 import io.althing.feature.redis.state.data.CommandException;
+import io.althing.feature.redis.state.data.IndexWindow;
 import io.althing.feature.redis.state.data.RedisDatabase;
 import io.althing.feature.redis.state.data.RedisKey;
 import io.althing.feature.redis.state.data.RedisTables.Content;
@@ -28,6 +25,9 @@ import io.althing.feature.redis.state.reply.RedisReply;
 import io.althing.store.data.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The commands for lists. An instance works on one list, whose elements are stored at consecutive
@@ -96,7 +96,8 @@ final class ListCommands {
     private void keep(int offset, int count, String event) {
         ITEMS.where(key).before(key, head + offset).delete(run.workspace(), Integer.MAX_VALUE);
         ITEMS.where(key).from(key, head + offset + count).delete(run.workspace(), Integer.MAX_VALUE);
-        head += offset; save(event);
+        head += offset;
+        save(event);
     }
 
     private void save(String event) {
@@ -119,7 +120,8 @@ final class ListCommands {
             throw new CommandException(size == 0 ? "ERR no such key" : "ERR index out of range");
         }
         write(offset(), words.get(3));
-        save("lset"); return OK;
+        save("lset");
+        return OK;
     }
 
     private RedisReply push(boolean isAtHead, boolean mayCreate) {
@@ -128,7 +130,10 @@ final class ListCommands {
                 head -= isAtHead ? 1 : 0;
                 write(isAtHead ? 0 : size, element);
                 size++;
-            } save(isAtHead ? "lpush" : "rpush"); } return integer(size);
+            }
+            save(isAtHead ? "lpush" : "rpush");
+        }
+        return integer(size);
     }
 
     private static RedisReply range(RedisExecution run, RedisWords words) {
@@ -165,7 +170,9 @@ final class ListCommands {
                 ? list.read(0, count)
                 : list.read(list.size - count, count).reversed();
         if (count > 0) {
-            list.keep(isAtHead ? count : 0, list.size - count, isAtHead ? "lpop" : "rpop"); } return hasCount ? array(taken.stream().map(RedisReplies::bulk)) : bulk(taken.getFirst());
+            list.keep(isAtHead ? count : 0, list.size - count, isAtHead ? "lpop" : "rpop");
+        }
+        return hasCount ? array(taken.stream().map(RedisReplies::bulk)) : bulk(taken.getFirst());
     }
 
     /// Implements `BLPOP` and `BRPOP` by popping from the first list that exists. It never blocks,
@@ -250,7 +257,8 @@ final class ListCommands {
                 .filter(i -> elements.get(i).equals(words.get(2)))
                 .mapToObj(i -> integer(first + (long) i))
                 .toList();
-        Stream<RedisReply> found = (rank < 0 ? matches.reversed() : matches).stream().skip(Math.abs(rank) - 1);
+        Stream<RedisReply> found =
+                (rank < 0 ? matches.reversed() : matches).stream().skip(Math.abs(rank) - 1);
         return count < 0 ? found.findFirst().orElse(NULL) : array(count == 0 ? found : found.limit(count));
     }
 
@@ -283,7 +291,8 @@ final class ListCommands {
     ///
     /// @param pop gets the words `NAME KEY COUNT`, and whether the command has the side `first`. It
     ///     returns a null array if the key does not exist
-    static RedisReply popFromFirst(RedisWords given, String first, String second, BiFunction<RedisWords, Boolean, RedisReply> pop) {
+    static RedisReply popFromFirst(
+            RedisWords given, String first, String second, BiFunction<RedisWords, Boolean, RedisReply> pop) {
         boolean isBlocking = given.name().startsWith("b");
         RedisWords words = isBlocking ? given.without(1) : given;
         long keys = words.integer(1, 1, "ERR numkeys should be greater than 0");
@@ -301,7 +310,8 @@ final class ListCommands {
             given.timeoutMillis();
         }
         for (Bytes name : words.words().subList(2, side)) {
-            RedisReply popped = pop.apply(new RedisWords(List.of(words.get(0), name, RedisNumbers.bytesOf(count))), isFirst);
+            RedisReply popped =
+                    pop.apply(new RedisWords(List.of(words.get(0), name, RedisNumbers.bytesOf(count))), isFirst);
             if (!popped.equals(NULL_ARRAY)) {
                 return array(bulk(name), popped);
             }

@@ -1,7 +1,7 @@
 package io.althing.feature.redis.state.command;
 
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.feature.redis.state.reply.RedisReply;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,13 +10,22 @@ import java.util.List;
 ///
 /// @param arity the number of words, including the name. A negative value is a minimum: -3 means at
 ///     least 3 words
-    /// @param lastKey the position of the last key: 0 if no key has a fixed position, -1 for the last
+/// @param lastKey the position of the last key: 0 if no key has a fixed position, -1 for the last
 ///     word, -2 for the word before it
 /// @param keyStep the distance between the positions of two keys
 /// @param firstKey the position of the first key
 /// @param countPosition the position of a number that says how many keys follow it; 0 for none
 /// @param featureLevel the feature level from which the command is known
-public record RedisCommand(String name, int arity, Effect effect, int lastKey, int keyStep, Handler handler, int firstKey, int countPosition, int featureLevel) {
+public record RedisCommand(
+        String name,
+        int arity,
+        Effect effect,
+        int lastKey,
+        int keyStep,
+        Handler handler,
+        int firstKey,
+        int countPosition,
+        int featureLevel) {
     RedisCommand(String name, int arity, Effect effect, int lastKey, int keyStep, Handler handler) {
         this(name, arity, effect, lastKey, keyStep, handler, 1, 0, FeatureLevel.FIRST);
     }
@@ -54,7 +63,7 @@ public record RedisCommand(String name, int arity, Effect effect, int lastKey, i
         return new RedisCommand(name, arity, effect, 0, 0, handler);
     }
 
-        RedisCommand withFirstKey(int position) {
+    RedisCommand withFirstKey(int position) {
         return new RedisCommand(name, arity, effect, lastKey, keyStep, handler, position, countPosition, featureLevel);
     }
 
@@ -67,10 +76,14 @@ public record RedisCommand(String name, int arity, Effect effect, int lastKey, i
     }
 
     public List<Bytes> keysOf(RedisWords words) {
-        var keys = new ArrayList<Bytes>(); for (int i = firstKey; i <= (lastKey < 0 ? words.size() + lastKey : Math.min(lastKey, words.size() - 1)); i += keyStep) {
+        var keys = new ArrayList<Bytes>();
+        for (int i = firstKey;
+                i <= (lastKey < 0 ? words.size() + lastKey : Math.min(lastKey, words.size() - 1));
+                i += keyStep) {
             keys.add(words.get(i));
         }
-        long count = countPosition > 0 && RedisNumbers.integerOf(words.get(countPosition)) instanceof Long given ? given : 0;
+        long count =
+                countPosition > 0 && RedisNumbers.integerOf(words.get(countPosition)) instanceof Long given ? given : 0;
         for (int i = countPosition + 1; count > 0 && i < words.size(); i += Math.max(1, keyStep), count--) {
             keys.add(words.get(i));
         }

@@ -1,7 +1,7 @@
 package io.althing.feature.redis.state.command;
 
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.feature.redis.state.data.CommandException;
+import io.althing.store.cluster.FeatureLevel;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,7 +28,9 @@ public final class RedisCommands {
                         SetCombinations.all(),
                         SortedSetCommands.all(),
                         SortedSetRanges.all(),
-                        EvalCommands.all(), KeyCopies.all(), ofThirdLevel())
+                        EvalCommands.all(),
+                        KeyCopies.all(),
+                        ofThirdLevel())
                 .flatMap(List::stream)
                 .sorted(Comparator.comparing(RedisCommand::name))
                 .forEach(command -> BY_NAME.put(command.name(), command));
@@ -37,9 +39,19 @@ public final class RedisCommands {
     private RedisCommands() {}
 
     private static List<RedisCommand> ofThirdLevel() {
-        return Stream.of(StringCommands.ofThirdLevel(), BitCommands.ofThirdLevel(), HyperLogLogCommands.ofThirdLevel(),
-                KeyspaceCommands.ofThirdLevel(), KeyCopies.ofThirdLevel(), SortCommand.ofThirdLevel(), HashCommands.ofThirdLevel(), FieldExpiryCommands.ofThirdLevel(),
-                ListCommands.ofThirdLevel(), SortedSetRanges.ofThirdLevel(), SortedSetCombinations.ofThirdLevel(), GeoCommands.ofThirdLevel())
+        return Stream.of(
+                        StringCommands.ofThirdLevel(),
+                        BitCommands.ofThirdLevel(),
+                        HyperLogLogCommands.ofThirdLevel(),
+                        KeyspaceCommands.ofThirdLevel(),
+                        KeyCopies.ofThirdLevel(),
+                        SortCommand.ofThirdLevel(),
+                        HashCommands.ofThirdLevel(),
+                        FieldExpiryCommands.ofThirdLevel(),
+                        ListCommands.ofThirdLevel(),
+                        SortedSetRanges.ofThirdLevel(),
+                        SortedSetCombinations.ofThirdLevel(),
+                        GeoCommands.ofThirdLevel())
                 .flatMap(List::stream)
                 .map(command -> command.since(FeatureLevel.THIRD))
                 .toList();

@@ -1,21 +1,22 @@
 package io.althing.feature.redis.state.command;
 
-import io.althing.feature.redis.state.data.StringBytes;
-import java.util.ArrayList;
-import io.althing.store.cluster.FeatureLevel;
-import java.util.TreeMap;
-import io.althing.feature.redis.state.data.SubscriberCount;
 import static io.althing.feature.redis.state.data.RedisValue.Type.STRING;
+
 import io.althing.feature.redis.state.data.CommandException;
 import io.althing.feature.redis.state.data.RedisDatabase;
 import io.althing.feature.redis.state.data.RedisKey;
 import io.althing.feature.redis.state.data.RedisRights;
 import io.althing.feature.redis.state.data.RedisValue;
+import io.althing.feature.redis.state.data.StringBytes;
+import io.althing.feature.redis.state.data.SubscriberCount;
 import io.althing.feature.redis.state.reply.RedisReply;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.Workspace;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.function.Function;
 
 /// Runs the commands of one operation or one read, with the rights of one caller. Not thread-safe.
@@ -92,6 +93,15 @@ public final class RedisExecution {
                 "NOPERM No permissions to access " + what + ": a role of the user needs " + access + " on " + key);
     }
 
+    /// Returns a key that the definition of the command does not list, and checks its permissions.
+    RedisKey allowedKey(Bytes name, boolean isWrite) {
+        step(rights.ranges().size());
+        if (!rights.allows(RedisRights.KEYS, name, false) || !rights.allows(RedisRights.KEYS, name, isWrite)) {
+            throw denied("a key", isWrite ? "READWRITE" : "READ", RedisRights.KEYS + "NAME");
+        }
+        return database.key(name);
+    }
+
     void requireAllKeys(boolean isWrite) {
         if (!rights.allowsAllKeys(isWrite)) {
             throw denied("all keys", isWrite ? "WRITE" : "READ", "the prefix " + RedisRights.KEYS);
@@ -138,7 +148,8 @@ public final class RedisExecution {
     StringBytes string(RedisKey key) {
         RedisValue found = database.findString(key);
         long nowMillis = keys().time().dates().calendarMillis();
-        return new StringBytes(database, key, found == null ? new RedisValue(STRING, Bytes.EMPTY, 0, nowMillis, false, 0, "") : found);
+        return new StringBytes(
+                database, key, found == null ? new RedisValue(STRING, Bytes.EMPTY, 0, nowMillis, false, 0, "") : found);
     }
 
     KeyspaceView keys() {

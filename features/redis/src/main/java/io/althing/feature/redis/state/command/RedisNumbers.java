@@ -15,7 +15,7 @@ public final class RedisNumbers {
     private static final Pattern DECIMAL = Pattern.compile("[+-]?+(\\d++\\.?+\\d*+|\\.\\d++)([eE][+-]?+\\d{1,4}+)?+");
     private static final Pattern INFINITY = Pattern.compile("(?i)[+-]?inf(inity)?");
     private static final Pattern NOT_ZERO = Pattern.compile("[-+.0]*+[1-9]");
-private static final int INTEGER_LENGTH_MAX = 20;
+    private static final int INTEGER_LENGTH_MAX = 20;
     private static final int FLOAT_LENGTH_MAX = 400;
 
     /// The mantissa size of C's `long double` on x86, the type in which Redis increments floats.
@@ -65,7 +65,9 @@ private static final int INTEGER_LENGTH_MAX = 20;
     }
 
     private static double decimalOf(String text) {
-        return text.length() <= FLOAT_LENGTH_MAX && DECIMAL.matcher(text).matches() ? Double.parseDouble(text) : Double.NaN;
+        return text.length() <= FLOAT_LENGTH_MAX && DECIMAL.matcher(text).matches()
+                ? Double.parseDouble(text)
+                : Double.NaN;
     }
 
     /// Works like [#realOf] for the bound of a range, which may be too large for a `double`.

@@ -1,11 +1,11 @@
 package io.althing.feature.redis.state.command;
 
-import io.althing.store.cluster.FeatureLevel;
-import java.util.ArrayList;
 import io.althing.feature.redis.state.data.CommandException;
 import io.althing.feature.redis.state.data.RedisDatabase;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
@@ -95,9 +95,14 @@ public record RedisWords(List<Bytes> words) {
     /// Parses an integer whose sign can be reversed.
     long signedCount(int position) {
         if (integer(position) == Long.MIN_VALUE) {
-            throw outOfRange(-Long.MAX_VALUE, Long.MAX_VALUE); } return integer(position); }
+            throw outOfRange(-Long.MAX_VALUE, Long.MAX_VALUE);
+        }
+        return integer(position);
+    }
 
-private static CommandException outOfRange(long min, long max) { return new CommandException("ERR value is out of range, value must between " + min + " and " + max); }
+    private static CommandException outOfRange(long min, long max) {
+        return new CommandException("ERR value is out of range, value must between " + min + " and " + max);
+    }
 
     double real(int position) {
         double value = RedisNumbers.realOf(text(position));
@@ -110,8 +115,8 @@ private static CommandException outOfRange(long min, long max) { return new Comm
     /// Parses the timeout of a blocking command, which is given in seconds.
     /// Returns milliseconds, where 0 means no timeout.
     public long timeoutMillis() {
-int position = name().endsWith("mpop") ? 1 : size() - 1;
- double millis = Math.ceil(RedisNumbers.realOf(text(position)) * 1_000);
+        int position = name().endsWith("mpop") ? 1 : size() - 1;
+        double millis = Math.ceil(RedisNumbers.realOf(text(position)) * 1_000);
         if (Double.isNaN(millis)) {
             throw new CommandException("ERR timeout is not a float or out of range");
         } else if (millis < 0 || millis >= 0x1p63) {
@@ -121,8 +126,11 @@ int position = name().endsWith("mpop") ? 1 : size() - 1;
     }
 
     /// Parses a word as a database number, and checks its range.
-    public int database(int position, int featureLevel) { long index = integer(position);
-if (index != (int) index && featureLevel >= FeatureLevel.THIRD) { throw outOfRange(Integer.MIN_VALUE, Integer.MAX_VALUE); }
+    public int database(int position, int featureLevel) {
+        long index = integer(position);
+        if (index != (int) index && featureLevel >= FeatureLevel.THIRD) {
+            throw outOfRange(Integer.MIN_VALUE, Integer.MAX_VALUE);
+        }
         if (index < 0 || index >= RedisDatabase.COUNT) {
             throw new CommandException("ERR DB index is out of range");
         }

@@ -1,8 +1,9 @@
 package io.althing.feature.redis.state.command;
 
-import io.althing.feature.redis.state.data.RedisGlob;
 import static io.althing.feature.redis.state.data.RedisValue.Type.HASH;
+
 import io.althing.feature.redis.state.data.CommandException;
+import io.althing.feature.redis.state.data.RedisGlob;
 import io.althing.feature.redis.state.data.RedisTables;
 import io.althing.feature.redis.state.data.RedisValue;
 import io.althing.feature.redis.state.reply.RedisReply;
@@ -54,14 +55,17 @@ record ScanOptions(Bytes pattern, long count, String type) {
             Table<RedisTables.Part, V> table,
             Function<V, RedisReply> valueOf) {
         cursor(words, 2);
-        if (run.isAtThirdLevel() && run.database.find(run.key(words), type) == null) { return RedisReplies.array(RedisReplies.text("0"), RedisReplies.array()); }
-int namesOnlyAt = run.isAtThirdLevel() ? positionOf(words, type == HASH ? "novalues" : "noscores") : 0;
+        if (run.isAtThirdLevel() && run.database.find(run.key(words), type) == null) {
+            return RedisReplies.array(RedisReplies.text("0"), RedisReplies.array());
+        }
+        int namesOnlyAt = run.isAtThirdLevel() ? positionOf(words, type == HASH ? "novalues" : "noscores") : 0;
         var options = of(namesOnlyAt == 0 ? words : words.without(namesOnlyAt), 3, false);
         return RedisReplies.array(
                 RedisReplies.text("0"),
                 RedisReplies.array(table.where(run.key(words, type)).rows(run.keys(), Integer.MAX_VALUE).stream()
                         .filter(row -> options.matches(run, row.key().name()))
-                        .flatMap(row -> Stream.of(RedisReplies.bulk(row.key().name()), valueOf.apply(row.value())).limit(namesOnlyAt == 0 ? 2 : 1))));
+                        .flatMap(row -> Stream.of(RedisReplies.bulk(row.key().name()), valueOf.apply(row.value()))
+                                .limit(namesOnlyAt == 0 ? 2 : 1))));
     }
 
     /// Returns the position of an option without an argument among the pairs of options, or 0.

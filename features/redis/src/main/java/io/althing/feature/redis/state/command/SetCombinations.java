@@ -1,8 +1,8 @@
 package io.althing.feature.redis.state.command;
 
-import static io.althing.feature.redis.state.command.RedisCommand.withoutKey;
 import static io.althing.feature.redis.state.command.RedisCommand.Effect.READ;
 import static io.althing.feature.redis.state.command.RedisCommand.Effect.WRITE;
+import static io.althing.feature.redis.state.command.RedisCommand.withoutKey;
 import static io.althing.feature.redis.state.command.RedisReplies.integer;
 import static io.althing.feature.redis.state.data.RedisValue.Type.SET;
 
@@ -29,7 +29,8 @@ final class SetCombinations {
                         commands("sinter", SetCombinations::intersection),
                         commands("sunion", SetCombinations::union),
                         commands("sdiff", SetCombinations::difference),
-                        List.of(withoutKey("sintercard", -3, READ, SetCombinations::countIntersection).withCountedKeys(1)))
+                        List.of(withoutKey("sintercard", -3, READ, SetCombinations::countIntersection)
+                                .withCountedKeys(1)))
                 .flatMap(List::stream)
                 .toList();
     }
@@ -39,7 +40,8 @@ final class SetCombinations {
         RedisCommand.Handler reply = (run, words) -> SetCommands.setOf(combination.of(run, sets(run, words.from(1))));
         RedisCommand.Handler store = (run, words) -> {
             List<Bytes> members = combination.of(run, sets(run, words.from(2)));
-            KeyspaceCommands.prepareStore(run, run.key(words), members.size()); return integer(SetCommands.add(run, run.key(words), members, words.name()));
+            KeyspaceCommands.prepareStore(run, run.key(words), members.size());
+            return integer(SetCommands.add(run, run.key(words), members, words.name()));
         };
         return List.of(
                 new RedisCommand(name, -2, READ, -1, 1, reply),

@@ -22,7 +22,6 @@ import io.althing.platform.state.Slice;
 import io.althing.store.data.Bytes;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
 
 /// The commands for the members of one set. Members are stored in the order of their hashes, so the
 /// cursor of `SSCAN` is a number, and a random member can be found without reading the whole set.
@@ -101,7 +100,9 @@ final class SetCommands {
             }
         }
         if (added > 0) {
-            run.database.changed(key, value, event); } return added;
+            run.database.changed(key, value, event);
+        }
+        return added;
     }
 
     /// Removes members from a set, and returns how many of them it contained.
@@ -116,7 +117,9 @@ final class SetCommands {
             }
         }
         if (removed > 0) {
-            run.database.changed(key, value, event); } return removed;
+            run.database.changed(key, value, event);
+        }
+        return removed;
     }
 
     private static RedisReply containsEach(RedisExecution run, RedisWords words) {
@@ -133,7 +136,8 @@ final class SetCommands {
         run.database.find(to, SET);
         boolean isMember = contains(run, from, words.get(3));
         if (isMember && !from.equals(to)) {
-            remove(run, from, words.from(3), "srem"); add(run, to, words.from(3), "sadd");
+            remove(run, from, words.from(3), "srem");
+            add(run, to, words.from(3), "sadd");
         }
         return flag(isMember);
     }
@@ -177,7 +181,9 @@ final class SetCommands {
         if (words.size() > 3) {
             throw CommandException.syntax();
         }
-        long count = words.size() < 3 ? 1 : run.isAtThirdLevel() ? words.signedCount(2) : words.integer(2); RedisKey key = run.key(words, SET); if (count < 0 && (!run.isAtThirdLevel() || size(run, key) > 0)) {
+        long count = words.size() < 3 ? 1 : run.isAtThirdLevel() ? words.signedCount(2) : words.integer(2);
+        RedisKey key = run.key(words, SET);
+        if (count < 0 && (!run.isAtThirdLevel() || size(run, key) > 0)) {
             RedisDatabase.requireAtMost(
                     -Math.max(count, -Long.MAX_VALUE), RedisDatabase.ELEMENTS_MAX, "random members in a reply");
         }
@@ -196,7 +202,10 @@ final class SetCommands {
         long wanted = mayRepeat && size > 0 ? count : Math.min(count, size);
         run.step(wanted * MEMBER_STEPS);
         List<Bytes> all = wanted * SEARCH_COST >= size ? members(run, key) : List.of();
-        return run.randomPositions(size, wanted, mayRepeat).stream().map(position -> all.isEmpty() ? memberAt(run, key, position) : all.get(position)).toList(); }
+        return run.randomPositions(size, wanted, mayRepeat).stream()
+                .map(position -> all.isEmpty() ? memberAt(run, key, position) : all.get(position))
+                .toList();
+    }
 
     /// Finds the member at a position with a binary search over the hashes.
     private static Bytes memberAt(RedisExecution run, RedisKey key, int position) {

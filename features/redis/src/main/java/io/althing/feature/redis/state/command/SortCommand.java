@@ -1,35 +1,36 @@
 package io.althing.feature.redis.state.command;
 
-import io.althing.feature.redis.state.data.RedisKey;
-import java.util.ArrayList;
-import java.util.List;
-import java.nio.charset.StandardCharsets;
-import io.althing.feature.redis.state.data.RedisDatabase;
-import io.althing.store.data.Bytes;
-import java.util.Objects;
-import io.althing.feature.redis.state.data.RedisTables.Ranked;
-import org.jspecify.annotations.Nullable;
-import io.althing.feature.redis.state.data.CommandException;
-import io.althing.feature.redis.state.reply.RedisReply;
-import io.althing.feature.redis.state.data.RedisTables.Content;
-import io.althing.feature.redis.state.data.RedisRights;
-import io.althing.feature.redis.state.data.RedisValue;
-import io.althing.feature.redis.state.data.RedisTables.Position;
-import java.util.Comparator;
-import static io.althing.feature.redis.state.data.RedisTables.ITEMS;
-import static io.althing.feature.redis.state.command.RedisReplies.integer;
-import static io.althing.feature.redis.state.command.RedisReplies.bulk;
-import static io.althing.feature.redis.state.command.RedisReplies.array;
 import static io.althing.feature.redis.state.command.RedisCommand.Effect.READ;
 import static io.althing.feature.redis.state.command.RedisCommand.Effect.WRITE;
 import static io.althing.feature.redis.state.command.RedisCommand.ofKey;
-import static io.althing.feature.redis.state.data.RedisValue.Type.STRING;
+import static io.althing.feature.redis.state.command.RedisReplies.array;
+import static io.althing.feature.redis.state.command.RedisReplies.bulk;
+import static io.althing.feature.redis.state.command.RedisReplies.integer;
+import static io.althing.feature.redis.state.data.RedisTables.ITEMS;
 import static io.althing.feature.redis.state.data.RedisValue.Type.HASH;
 import static io.althing.feature.redis.state.data.RedisValue.Type.LIST;
-import static io.althing.feature.redis.state.data.RedisValue.Type.ZSET;
-import static io.althing.feature.redis.state.data.RedisValue.Type.SET;
 import static io.althing.feature.redis.state.data.RedisValue.Type.PAGED;
 /// Implements `SORT` and `SORT_RO`. An instance holds the options of one command.
+import static io.althing.feature.redis.state.data.RedisValue.Type.SET;
+import static io.althing.feature.redis.state.data.RedisValue.Type.STRING;
+import static io.althing.feature.redis.state.data.RedisValue.Type.ZSET;
+
+import io.althing.feature.redis.state.data.CommandException;
+import io.althing.feature.redis.state.data.RedisDatabase;
+import io.althing.feature.redis.state.data.RedisKey;
+import io.althing.feature.redis.state.data.RedisTables.Content;
+import io.althing.feature.redis.state.data.RedisTables.Position;
+import io.althing.feature.redis.state.data.RedisTables.Ranked;
+import io.althing.feature.redis.state.data.RedisValue;
+import io.althing.feature.redis.state.reply.RedisReply;
+import io.althing.store.data.Bytes;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
 final class SortCommand {
     /// About the cost of the comparisons that sort one element, besides that of its bytes.
     private static final int ELEMENT_STEPS = 40;
@@ -37,7 +38,8 @@ final class SortCommand {
     private static final int COMPARED_BYTES_PER_STEP = 16;
 
     /// @param text what an alphabetic sort compares; null if the key of `BY` does not exist
-    private record Weighted(Bytes element, double score, @Nullable Bytes text) {}
+    private record Weighted(
+            Bytes element, double score, @Nullable Bytes text) {}
 
     private final RedisExecution run;
     private final List<String> gets = new ArrayList<>();
@@ -60,7 +62,7 @@ final class SortCommand {
                 offset = words.integer(++i);
                 count = words.integer(++i);
             } else if (option.equals("store") && mayStore) {
-                target = allowedKey(words.get(++i), true);
+                target = run.allowedKey(words.get(++i), true);
             } else if (option.equals("by")) {
                 by = words.text(++i);
             } else if (option.equals("get")) {
@@ -77,21 +79,16 @@ final class SortCommand {
                 ofKey("sort_ro", -2, READ, (run, words) -> new SortCommand(run, words, false).sort(run.key(words))));
     }
 
-    /// Checks the permissions for a key that the definition of the command does not list.
-    private RedisKey allowedKey(Bytes name, boolean isWrite) {
-        run.step(run.rights.ranges().size());
-        if (!run.rights.allows(RedisRights.KEYS, name, false) || !run.rights.allows(RedisRights.KEYS, name, isWrite)) {
-            throw RedisExecution.denied("a key", isWrite ? "READWRITE" : "READ", RedisRights.KEYS + "NAME");
-        }
-        return run.database.key(name);
-    }
-
     private RedisReply sort(RedisKey key) {
         RedisValue.Type type = run.database.find(key) instanceof RedisValue value ? value.type() : LIST;
         List<Bytes> elements = switch (type) {
             case SET -> SetCommands.members(run, key);
-            case ZSET -> SortedSetRanges.members(run, key).stream().map(Ranked::member).toList();
-            case LIST -> ITEMS.where(key).values(run.keys(), Integer.MAX_VALUE).stream().map(Content::bytes).toList();
+            case ZSET ->
+                SortedSetRanges.members(run, key).stream().map(Ranked::member).toList();
+            case LIST ->
+                ITEMS.where(key).values(run.keys(), Integer.MAX_VALUE).stream()
+                        .map(Content::bytes)
+                        .toList();
             case STRING, PAGED, HASH -> throw CommandException.wrongType();
         };
         // A pattern without a star turns sorting off. A set has no order of its own that could be kept.
@@ -101,13 +98,17 @@ final class SortCommand {
             isAlphabetic = true;
             isSorted = true;
         }
-        List<Bytes> ordered = isSorted ? sorted(elements) : isDescending && type != SET ? elements.reversed() : elements;
+        List<Bytes> ordered =
+                isSorted ? sorted(elements) : isDescending && type != SET ? elements.reversed() : elements;
         var result = new ArrayList<RedisReply>();
-        ordered.stream().skip(Math.max(0, offset)).limit(count < 0 ? Long.MAX_VALUE : count).forEach(element -> {
-            for (String pattern : gets.isEmpty() ? List.of("#") : gets) {
-                result.add(bulk(lookUp(pattern, element)));
-            }
-        });
+        ordered.stream()
+                .skip(Math.max(0, offset))
+                .limit(count < 0 ? Long.MAX_VALUE : count)
+                .forEach(element -> {
+                    for (String pattern : gets.isEmpty() ? List.of("#") : gets) {
+                        result.add(bulk(lookUp(pattern, element)));
+                    }
+                });
         return target == null ? array(result.stream()) : store(target, result);
     }
 
@@ -127,7 +128,8 @@ final class SortCommand {
         var weighted = new ArrayList<Weighted>();
         for (Bytes element : elements) {
             Bytes text = by == null ? element : lookUp(by, element);
-            run.step(ELEMENT_STEPS + (element.length() + (text == null ? 0L : text.length())) / COMPARED_BYTES_PER_STEP);
+            run.step(
+                    ELEMENT_STEPS + (element.length() + (text == null ? 0L : text.length())) / COMPARED_BYTES_PER_STEP);
             double score = isAlphabetic || text == null ? 0 : RedisNumbers.scoreOf(text.toString());
             if (Double.isNaN(score)) {
                 throw new CommandException("ERR One or more scores can't be converted into double");
@@ -155,7 +157,7 @@ final class SortCommand {
         String name = pattern.substring(0, star)
                 + new String(element.array(), StandardCharsets.ISO_8859_1)
                 + pattern.substring(star + 1, hasField ? arrow : pattern.length());
-        RedisKey key = allowedKey(Bytes.wrap(name.getBytes(StandardCharsets.ISO_8859_1)), false);
+        RedisKey key = run.allowedKey(Bytes.wrap(name.getBytes(StandardCharsets.ISO_8859_1)), false);
         if (!hasField) {
             return StringCommands.textIfString(run, key);
         }

@@ -1,31 +1,33 @@
 package io.althing.feature.redis.state.command;
 
-import java.util.stream.Stream;
-import static io.althing.feature.redis.state.command.RedisReplies.bulk;
-import static io.althing.feature.redis.state.command.RedisReplies.array;
-import io.althing.feature.redis.state.data.RedisKey;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import io.althing.store.data.Bytes;
-import java.util.Objects;
-import io.althing.feature.redis.state.data.RedisTables.Ranked;
-import io.althing.feature.redis.state.data.CommandException;
-import io.althing.feature.redis.state.reply.RedisReply;
-import java.util.TreeMap;
-import io.althing.feature.redis.state.data.RedisTables;
-import io.althing.feature.redis.state.data.RedisValue;
-import java.util.Comparator;
-import static io.althing.feature.redis.state.command.RedisReplies.integer;
 import static io.althing.feature.redis.state.command.RedisCommand.Effect.READ;
 import static io.althing.feature.redis.state.command.RedisCommand.Effect.WRITE;
 import static io.althing.feature.redis.state.command.RedisCommand.ofKey;
 import static io.althing.feature.redis.state.command.RedisCommand.withoutKey;
-import static io.althing.feature.redis.state.data.RedisValue.Type.ZSET;
+import static io.althing.feature.redis.state.command.RedisReplies.array;
+import static io.althing.feature.redis.state.command.RedisReplies.bulk;
+import static io.althing.feature.redis.state.command.RedisReplies.integer;
 import static io.althing.feature.redis.state.data.RedisValue.Type.SET;
 /// The commands for the union, the intersection and the difference of sorted sets. A source may also
 /// be a plain set, whose members then have the score 1. An instance holds one command's arguments.
+import static io.althing.feature.redis.state.data.RedisValue.Type.ZSET;
+
+import io.althing.feature.redis.state.data.CommandException;
+import io.althing.feature.redis.state.data.RedisKey;
+import io.althing.feature.redis.state.data.RedisTables;
+import io.althing.feature.redis.state.data.RedisTables.Ranked;
+import io.althing.feature.redis.state.data.RedisValue;
+import io.althing.feature.redis.state.reply.RedisReply;
+import io.althing.store.data.Bytes;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
 final class SortedSetCombinations {
     private static final int MEMBER_STEPS = 10;
 
@@ -67,7 +69,8 @@ final class SortedSetCombinations {
             boolean isPlain = run.database.find(key) instanceof RedisValue value && value.type() == SET;
             RedisValue.Type type = isPlain ? SET : ZSET;
             run.database.find(key, type);
-            sources.add(new Source(key, isPlain, RedisTables.elementsOf(key, type).count(run.keys()), 1));
+            sources.add(
+                    new Source(key, isPlain, RedisTables.elementsOf(key, type).count(run.keys()), 1));
         }
         parseOptions(words, first + (int) count, use);
     }
@@ -76,8 +79,10 @@ final class SortedSetCombinations {
         var all = new ArrayList<RedisCommand>();
         for (Kind kind : Kind.values()) {
             String name = "z" + kind.name().toLowerCase(Locale.ROOT);
-            all.add(withoutKey(name, -3, READ, (run, words) -> reply(run, words, kind)).withCountedKeys(1));
-            all.add(ofKey(name + "store", -4, WRITE, (run, words) -> store(run, words, kind)).withCountedKeys(2));
+            all.add(withoutKey(name, -3, READ, (run, words) -> reply(run, words, kind))
+                    .withCountedKeys(1));
+            all.add(ofKey(name + "store", -4, WRITE, (run, words) -> store(run, words, kind))
+                    .withCountedKeys(2));
         }
         all.add(withoutKey("zintercard", -3, READ, SortedSetCombinations::count).withCountedKeys(1));
         return all;
@@ -97,7 +102,9 @@ final class SortedSetCombinations {
                     Source old = sources.get(n);
                     sources.set(n, new Source(old.key, old.isPlain, old.size, weight));
                 }
-            } else if (option.equals("aggregate") && hasWeights && List.of("sum", "min", "max").contains(words.option(i + 1))) {
+            } else if (option.equals("aggregate")
+                    && hasWeights
+                    && List.of("sum", "min", "max").contains(words.option(i + 1))) {
                 aggregate = words.option(++i);
             } else if (option.equals("withscores") && use == Use.REPLY) {
                 hasScores = true;
@@ -116,7 +123,8 @@ final class SortedSetCombinations {
         if (source.isPlain) {
             SetCommands.members(run, source.key).forEach(name -> scores.put(name, source.weight));
         } else {
-            SortedSetRanges.members(run, source.key).forEach(each -> scores.put(each.member(), each.score() * source.weight));
+            SortedSetRanges.members(run, source.key)
+                    .forEach(each -> scores.put(each.member(), each.score() * source.weight));
         }
         return scores;
     }
@@ -167,12 +175,16 @@ final class SortedSetCombinations {
         Map<Bytes, Double> scores = combination.combine();
         Stream<Bytes> names = combination.ranked(scores).stream().map(Ranked::member);
         // A rank has lost the sign of -0, so the reply takes the scores from the map.
-        return combination.hasScores ? new RedisReply.Pairs(names.flatMap(name -> Stream.of(bulk(name), new RedisReply.Real(Objects.requireNonNull(scores.get(name))))).toList()) : array(names.map(RedisReplies::bulk));
+        return combination.hasScores
+                ? new RedisReply.Pairs(names.flatMap(name ->
+                                Stream.of(bulk(name), new RedisReply.Real(Objects.requireNonNull(scores.get(name)))))
+                        .toList())
+                : array(names.map(RedisReplies::bulk));
     }
 
     private static RedisReply store(RedisExecution run, RedisWords words, Kind kind) {
         var combination = new SortedSetCombinations(run, words, kind, Use.STORE);
-List<Ranked> members = combination.ranked(combination.combine());
+        List<Ranked> members = combination.ranked(combination.combine());
         return SortedSetRanges.store(run, run.key(words), members, words.name());
     }
 

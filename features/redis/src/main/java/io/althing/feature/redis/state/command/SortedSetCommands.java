@@ -99,7 +99,9 @@ final class SortedSetCommands {
         for (int i = first; i < words.size(); i += 2) {
             run.step(2 + words.get(i).length() / 2);
             scores.add(words.real(i));
-if (scores.getLast() == 0 && run.isAtThirdLevel() && Double.isNaN(RedisNumbers.scoreOf(words.text(i)))) { throw new CommandException(RedisNumbers.NOT_A_FLOAT); }
+            if (scores.getLast() == 0 && run.isAtThirdLevel() && Double.isNaN(RedisNumbers.scoreOf(words.text(i)))) {
+                throw new CommandException(RedisNumbers.NOT_A_FLOAT);
+            }
         }
         RedisKey key = run.key(words);
         RedisValue value = run.findOrNew(key, ZSET);
@@ -118,7 +120,9 @@ if (scores.getLast() == 0 && run.isAtThirdLevel() && Double.isNaN(RedisNumbers.s
                 changed++;
             }
             // The reply for a new member keeps the sign of -0, although the stored score does not.
-result = next == null ? NULL : new RedisReply.Real(old == null && run.isAtThirdLevel() ? scores.get(i) : next.value());
+            result = next == null
+                    ? NULL
+                    : new RedisReply.Real(old == null && run.isAtThirdLevel() ? scores.get(i) : next.value());
         }
         if (changed > 0) {
             run.database.changed(key, value, options.contains("incr") ? "zincr" : "zadd");

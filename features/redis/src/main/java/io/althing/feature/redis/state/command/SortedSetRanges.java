@@ -1,18 +1,11 @@
 package io.althing.feature.redis.state.command;
 
-import java.util.ArrayList;
-import java.util.Arrays;
-import io.althing.feature.redis.state.data.RedisTables.Score;
-import io.althing.store.data.Bytes;
-import java.util.Objects;
-import java.util.regex.Pattern;
-import io.althing.feature.redis.state.data.IndexWindow;
-import static io.althing.feature.redis.state.command.RedisReplies.NULL_ARRAY;
-import static io.althing.feature.redis.state.command.RedisCommand.Effect.WRITE;
-import static io.althing.feature.redis.state.command.RedisCommand.withoutKey;
 import static io.althing.feature.redis.state.command.RedisCommand.Effect.READ;
 import static io.althing.feature.redis.state.command.RedisCommand.Effect.REMOVE;
+import static io.althing.feature.redis.state.command.RedisCommand.Effect.WRITE;
 import static io.althing.feature.redis.state.command.RedisCommand.ofKey;
+import static io.althing.feature.redis.state.command.RedisCommand.withoutKey;
+import static io.althing.feature.redis.state.command.RedisReplies.NULL_ARRAY;
 import static io.althing.feature.redis.state.command.RedisReplies.array;
 import static io.althing.feature.redis.state.command.RedisReplies.bulk;
 import static io.althing.feature.redis.state.command.RedisReplies.integer;
@@ -21,13 +14,20 @@ import static io.althing.feature.redis.state.data.RedisTables.SCORES;
 import static io.althing.feature.redis.state.data.RedisValue.Type.ZSET;
 
 import io.althing.feature.redis.state.data.CommandException;
+import io.althing.feature.redis.state.data.IndexWindow;
 import io.althing.feature.redis.state.data.RedisKey;
 import io.althing.feature.redis.state.data.RedisTables.Part;
 import io.althing.feature.redis.state.data.RedisTables.Ranked;
+import io.althing.feature.redis.state.data.RedisTables.Score;
 import io.althing.feature.redis.state.reply.RedisReply;
 import io.althing.platform.state.Empty;
 import io.althing.platform.state.Slice;
+import io.althing.store.data.Bytes;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// The commands for ranges of sorted sets, by rank, by score or by name.
@@ -43,7 +43,8 @@ final class SortedSetRanges {
     /// The options of a command that returns a range.
     private record Query(By by, boolean isReversed, boolean hasScores, long offset, long limit) {
         /// @param given what the name of the command says about its bounds
-        static Query parse(RedisExecution run, RedisWords words, By given, boolean isReverseCommand, boolean mayHaveScores) {
+        static Query parse(
+                RedisExecution run, RedisWords words, By given, boolean isReverseCommand, boolean mayHaveScores) {
             boolean isGeneral = given == By.RANK && !isReverseCommand;
             By by = given;
             boolean isReversed = isReverseCommand;
@@ -92,7 +93,11 @@ final class SortedSetRanges {
                         READ,
                         (run, words) -> integer(byScore(run, words, false).count(run.keys()))),
                 ofKey("zremrangebyscore", 4, REMOVE, SortedSetRanges::removeByScore),
-                ofKey("zremrangebyrank", 4, REMOVE, (run, words) -> integer(remove(run, byRank(run, words, false), "zremrangebyrank"))),
+                ofKey(
+                        "zremrangebyrank",
+                        4,
+                        REMOVE,
+                        (run, words) -> integer(remove(run, byRank(run, words, false), "zremrangebyrank"))),
                 ofKey("zpopmin", -2, REMOVE, (run, words) -> pop(run, words, false)),
                 ofKey("zpopmax", -2, REMOVE, (run, words) -> pop(run, words, true)));
     }
@@ -101,7 +106,11 @@ final class SortedSetRanges {
         return List.of(
                 ofKey("zrangebylex", -4, READ, (run, words) -> range(run, words, By.NAME, false)),
                 ofKey("zrevrangebylex", -4, READ, (run, words) -> range(run, words, By.NAME, true)),
-                ofKey("zlexcount", 4, READ, (run, words) -> integer(byName(run, words, false).count(run.keys()))),
+                ofKey(
+                        "zlexcount",
+                        4,
+                        READ,
+                        (run, words) -> integer(byName(run, words, false).count(run.keys()))),
                 ofKey("zremrangebylex", 4, REMOVE, SortedSetRanges::removeByName),
                 new RedisCommand("zrangestore", -5, WRITE, 2, 1, SortedSetRanges::storeRange),
                 new RedisCommand("bzpopmin", -3, REMOVE, -2, 1, (run, words) -> popFirst(run, words, false)),
@@ -126,7 +135,9 @@ final class SortedSetRanges {
         return switch (query.by) {
             case RANK -> byRank(run, words, query.isReversed);
             case SCORE -> window(run, byScore(run, words, query.isReversed), query.offset, limit, query.isReversed);
-            case NAME -> withRanks(run, window(run, byName(run, words, query.isReversed), query.offset, limit, query.isReversed));
+            case NAME ->
+                withRanks(
+                        run, window(run, byName(run, words, query.isReversed), query.offset, limit, query.isReversed));
         };
     }
 
@@ -135,7 +146,10 @@ final class SortedSetRanges {
         var members = new ArrayList<Ranked>();
         RANKS.where(key).scan(run.keys()).forEach(row -> {
             members.add(row.key());
-            run.keys().budget().read((long) key.name().length() + members.getLast().member().length());
+            run.keys()
+                    .budget()
+                    .read((long) key.name().length()
+                            + members.getLast().member().length());
         });
         return members;
     }
@@ -184,7 +198,11 @@ final class SortedSetRanges {
 
     private static List<Ranked> withRanks(RedisExecution run, List<Part> members) {
         return members.stream()
-                .map(each -> new Ranked(each.key(), Ranked.orderOf(Objects.requireNonNull(SCORES.get(run.keys(), each)).value()), each.name()))
+                .map(each -> new Ranked(
+                        each.key(),
+                        Ranked.orderOf(Objects.requireNonNull(SCORES.get(run.keys(), each))
+                                .value()),
+                        each.name()))
                 .toList();
     }
 
@@ -216,7 +234,9 @@ final class SortedSetRanges {
 
     private static long orderOf(RedisExecution run, String bound) {
         String number = bound.startsWith("(") ? bound.substring(1) : bound;
-        double score = number.isEmpty() ? 0 : run.isAtThirdLevel() ? RedisNumbers.boundOf(number) : RedisNumbers.realOf(number);
+        double score = number.isEmpty()
+                ? 0
+                : run.isAtThirdLevel() ? RedisNumbers.boundOf(number) : RedisNumbers.realOf(number);
         if (Double.isNaN(score)) {
             throw new CommandException("ERR min or max is not a float");
         }
@@ -225,7 +245,8 @@ final class SortedSetRanges {
 
     /// Returns up to `limit` members after skipping `offset` members. If the order is reversed, the
     /// offset counts from the end.
-    private static <K> List<K> window(RedisExecution run, Slice<K, ?> members, long offset, long limit, boolean isReversed) {
+    private static <K> List<K> window(
+            RedisExecution run, Slice<K, ?> members, long offset, long limit, boolean isReversed) {
         int size = members.count(run.keys());
         if (offset < 0 || offset >= size || limit == 0) {
             return List.of();
@@ -237,13 +258,15 @@ final class SortedSetRanges {
     }
 
     private static RedisReply removeByScore(RedisExecution run, RedisWords words) {
-        return integer(remove(run, byScore(run, words, false).keys(run.keys(), Integer.MAX_VALUE), "zremrangebyscore")); }
+        return integer(remove(run, byScore(run, words, false).keys(run.keys(), Integer.MAX_VALUE), "zremrangebyscore"));
+    }
 
     private static int remove(RedisExecution run, List<Ranked> members, String event) {
         if (!members.isEmpty()) {
             RedisKey key = members.getFirst().key();
             members.forEach(each -> SCORES.delete(run.workspace(), new Part(key, each.member())));
-            run.database.changed(key, run.findOrNew(key, ZSET), event); }
+            run.database.changed(key, run.findOrNew(key, ZSET), event);
+        }
         return members.size();
     }
 

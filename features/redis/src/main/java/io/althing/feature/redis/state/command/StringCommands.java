@@ -1,8 +1,5 @@
 package io.althing.feature.redis.state.command;
 
-import io.althing.feature.redis.state.data.StringBytes;
-import io.althing.feature.redis.state.data.IndexWindow;
-import static io.althing.feature.redis.state.data.RedisValue.Type.PAGED;
 import static io.althing.feature.redis.state.command.RedisCommand.Effect.READ;
 import static io.althing.feature.redis.state.command.RedisCommand.Effect.REMOVE;
 import static io.althing.feature.redis.state.command.RedisCommand.Effect.WRITE;
@@ -13,11 +10,14 @@ import static io.althing.feature.redis.state.command.RedisReplies.array;
 import static io.althing.feature.redis.state.command.RedisReplies.bulk;
 import static io.althing.feature.redis.state.command.RedisReplies.flag;
 import static io.althing.feature.redis.state.command.RedisReplies.integer;
+import static io.althing.feature.redis.state.data.RedisValue.Type.PAGED;
 import static io.althing.feature.redis.state.data.RedisValue.Type.STRING;
 
 import io.althing.feature.redis.state.data.CommandException;
+import io.althing.feature.redis.state.data.IndexWindow;
 import io.althing.feature.redis.state.data.RedisKey;
 import io.althing.feature.redis.state.data.RedisValue;
+import io.althing.feature.redis.state.data.StringBytes;
 import io.althing.feature.redis.state.reply.RedisReply;
 import io.althing.store.data.Bytes;
 import java.util.Arrays;
@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
 final class StringCommands {
     private static final List<String> SET_OPTIONS = List.of("nx", "xx", "ifeq", "ifne", "get", "keepttl");
 
-/// The longest string of Redis. Our own limits are lower.
-private static final long REDIS_BYTES_MAX = 512 << 20;
+    /// The longest string of Redis. Our own limits are lower.
+    private static final long REDIS_BYTES_MAX = 512 << 20;
 
-private StringCommands() {}
+    private StringCommands() {}
 
     static List<RedisCommand> all() {
         return List.of(
@@ -70,7 +70,10 @@ private StringCommands() {}
 
     /// Returns the text of a key, or null if it does not exist or has another type.
     static @Nullable Bytes textIfString(RedisExecution run, RedisKey key) {
-        return run.database.find(key) instanceof RedisValue value && value.type().isString() ? run.database.textOf(key, value) : null;
+        return run.database.find(key) instanceof RedisValue value
+                        && value.type().isString()
+                ? run.database.textOf(key, value)
+                : null;
     }
 
     private static @Nullable Bytes textOf(RedisExecution run, RedisKey key) {
@@ -78,8 +81,9 @@ private StringCommands() {}
     }
 
     /// The options of `SET` and `GETEX`, and of their relatives for several keys and for fields.
-    static final class Options { String condition = "";
-String fieldCondition = "";
+    static final class Options {
+        String condition = "";
+        String fieldCondition = "";
         Bytes compared = Bytes.EMPTY;
         String expiry = "";
         int expiryPosition;
@@ -88,11 +92,13 @@ String fieldCondition = "";
         /// Parses the words from `first` to before `end`.
         ///
         /// @param known the options that the command has besides those that set an expiry
-        Options(RedisWords words, int first, int end, List<String> known) { for (int i = first; i < end; i++) { String option = words.option(i);
-boolean isKnown = known.contains(option);
+        Options(RedisWords words, int first, int end, List<String> known) {
+            for (int i = first; i < end; i++) {
+                String option = words.option(i);
+                boolean isKnown = known.contains(option);
                 switch (option) {
                     case "nx", "xx" -> condition = once(isKnown, condition, option);
-case "fnx", "fxx" -> fieldCondition = once(isKnown, fieldCondition, option);
+                    case "fnx", "fxx" -> fieldCondition = once(isKnown, fieldCondition, option);
                     case "ifeq", "ifne" -> {
                         condition = once(isKnown && condition.isEmpty(), condition, option);
                         compared = words.get(++i);
@@ -127,7 +133,7 @@ case "fnx", "fxx" -> fieldCondition = once(isKnown, fieldCondition, option);
         long start = words.integer(2);
         long end = words.integer(3);
         StringBytes text = run.string(run.key(words));
-if (start < 0 && start > end) {
+        if (start < 0 && start > end) {
             return bulk(Bytes.EMPTY);
         }
         var window = IndexWindow.of(start, Math.max(end, -text.length()), text.length());
@@ -164,13 +170,20 @@ if (start < 0 && start > end) {
             case "ifne" -> old == null || !old.text().equals(options.compared);
             default -> true;
         };
-        if (isMet) { store(run, key, old, words.get(2), options, deadline); }
+        if (isMet) {
+            store(run, key, old, words.get(2), options, deadline);
+        }
         return options.returnsOld ? bulk(old == null ? null : old.text()) : isMet ? OK : NULL;
     }
 
-    private static void store(RedisExecution run, RedisKey key, @Nullable RedisValue old, Bytes text, Options options, long deadline) {
+    private static void store(
+            RedisExecution run, RedisKey key, @Nullable RedisValue old, Bytes text, Options options, long deadline) {
         if (deadline != 0 && ExpiryCommands.isOver(run, deadline)) {
-            if (run.database.find(key) instanceof RedisValue value) { run.database.expire(key, value); } return; }
+            if (run.database.find(key) instanceof RedisValue value) {
+                run.database.expire(key, value);
+            }
+            return;
+        }
         long expiresAt = old != null && options.expiry.equals("keepttl") ? old.expiresAtMillis() : deadline;
         replace(run, key, old, text, expiresAt, options.condition.equals("nx"));
         notifySet(run, key, deadline != 0);
@@ -205,7 +218,8 @@ if (start < 0 && start > end) {
     }
 
     /// Stores a string in the place of the key's old value, without an event.
-    static void replace(RedisExecution run,
+    static void replace(
+            RedisExecution run,
             RedisKey key,
             @Nullable RedisValue old,
             Bytes text,
@@ -235,7 +249,7 @@ if (start < 0 && start > end) {
         long deadline = ExpiryCommands.positiveDeadline(run, words, 2, unit);
         RedisKey key = run.key(words);
         replace(run, key, run.database.find(key), words.get(3), deadline, false);
-notifySet(run, key, true);
+        notifySet(run, key, true);
         return OK;
     }
 
@@ -251,21 +265,20 @@ notifySet(run, key, true);
         for (int i = 1; i < words.size(); i += 2) {
             RedisKey key = run.database.key(words.get(i));
             replace(run, key, run.database.find(key), words.get(i + 1), 0, isOnlyNew);
-notifySet(run, key, false);
+            notifySet(run, key, false);
         }
         return isOnlyNew ? flag(true) : OK;
     }
 
     private static RedisReply getAll(RedisExecution run, RedisWords words) {
-        return array(words.from(1).stream()
-                .map(name -> bulk(textIfString(run, run.database.key(name)))));
+        return array(words.from(1).stream().map(name -> bulk(textIfString(run, run.database.key(name)))));
     }
 
     private static RedisReply getAndSet(RedisExecution run, RedisWords words) {
         RedisKey key = run.key(words);
         RedisValue old = run.database.find(key, STRING);
         replace(run, key, old, words.get(2), 0, false);
-notifySet(run, key, false);
+        notifySet(run, key, false);
         return bulk(old == null ? null : old.text());
     }
 
@@ -281,7 +294,7 @@ notifySet(run, key, false);
             ExpiryCommands.expireAt(run, key, value, deadline);
         } else if (options.expiry.equals("persist") && value.expiresAtMillis() != 0) {
             run.database.put(key, value.withExpiry(0));
-run.database.notify('g', "persist", key);
+            run.database.notify('g', "persist", key);
         }
         return bulk(value.text());
     }
@@ -303,7 +316,8 @@ run.database.notify('g', "persist", key);
         if (!List.of("ifeq", "ifne").contains(words.option(2))) {
             throw new CommandException("ERR Invalid condition. Use IFEQ or IFNE");
         }
-        if (run.database.find(run.key(words)) instanceof RedisValue value && !value.type().isString()) {
+        if (run.database.find(run.key(words)) instanceof RedisValue value
+                && !value.type().isString()) {
             throw new CommandException("ERR Key should be of string type if conditions are specified");
         }
         return deleteIf(run, words, words.get(3), words.option(2).equals("ifeq"));
@@ -359,8 +373,12 @@ run.database.notify('g', "persist", key);
         return bulk(sum);
     }
 
-    private static void putCounter(RedisExecution run, RedisKey key, @Nullable RedisValue old, Bytes count, String event) {
+    private static void putCounter(
+            RedisExecution run, RedisKey key, @Nullable RedisValue old, Bytes count, String event) {
         long createdMillis = old == null ? run.workspace().calendarMillis() : old.createdMillis();
-        run.database.changed(key, new RedisValue(STRING, count, old == null ? 0 : old.expiresAtMillis(), createdMillis, false, 0, ""), event);
+        run.database.changed(
+                key,
+                new RedisValue(STRING, count, old == null ? 0 : old.expiresAtMillis(), createdMillis, false, 0, ""),
+                event);
     }
 }

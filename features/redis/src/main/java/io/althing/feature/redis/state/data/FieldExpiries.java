@@ -1,15 +1,16 @@
 package io.althing.feature.redis.state.data;
 
-import io.althing.store.module.KeyspaceView;
-import io.althing.store.module.Workspace;
-import java.util.List;
-import io.althing.platform.state.Row;
-import io.althing.feature.redis.state.data.RedisTables.Part;
-import io.althing.platform.state.Slice;
-import io.althing.store.data.Limit;
 import static io.althing.feature.redis.state.data.RedisTables.FIELDS;
 import static io.althing.feature.redis.state.data.RedisTables.FIELD_EXPIRIES;
 import static io.althing.feature.redis.state.data.RedisTables.FIELD_ORDER;
+
+import io.althing.feature.redis.state.data.RedisTables.Part;
+import io.althing.platform.state.Row;
+import io.althing.platform.state.Slice;
+import io.althing.store.data.Limit;
+import io.althing.store.module.KeyspaceView;
+import io.althing.store.module.Workspace;
+import java.util.List;
 import java.util.function.LongPredicate;
 
 /// Stores the expiries of the fields of hashes. The row of a hash repeats its earliest date and its

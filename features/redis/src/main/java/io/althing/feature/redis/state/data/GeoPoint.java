@@ -60,7 +60,8 @@ public record GeoPoint(double longitude, double latitude) {
             return EARTH_RADIUS_METERS * Math.abs(radians(other.latitude) - radians(latitude));
         }
         double along = StrictMath.sin((radians(other.latitude) - radians(latitude)) / 2);
-        double square = along * along + StrictMath.cos(radians(latitude)) * StrictMath.cos(radians(other.latitude)) * across * across;
+        double square = along * along
+                + StrictMath.cos(radians(latitude)) * StrictMath.cos(radians(other.latitude)) * across * across;
         return 2 * EARTH_RADIUS_METERS * StrictMath.asin(StrictMath.sqrt(square));
     }
 

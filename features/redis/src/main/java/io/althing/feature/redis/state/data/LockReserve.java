@@ -1,17 +1,19 @@
 package io.althing.feature.redis.state.data;
 
-import java.util.ArrayList;
-import java.util.List;
-import io.althing.store.module.Workspace;
-import static io.althing.feature.redis.state.data.RedisTables.KEYS;
 import static io.althing.feature.redis.state.data.RedisTables.FIELDS;
-import static io.althing.feature.redis.state.data.RedisValue.Type.STRING;
+import static io.althing.feature.redis.state.data.RedisTables.KEYS;
 import static io.althing.feature.redis.state.data.RedisValue.Type.HASH;
 /// Keeps room for locks. When the feature has reached its quota, only an operation that takes or
 /// releases a lock may use the reserve above the quota. Not thread-safe.
 ///
 /// Redis has no command for locks, so this class recognises them by what an operation leaves
 /// behind: a few small keys that expire, of which `NX` or a script has created at least one.
+import static io.althing.feature.redis.state.data.RedisValue.Type.STRING;
+
+import io.althing.store.module.Workspace;
+import java.util.ArrayList;
+import java.util.List;
+
 final class LockReserve {
     private static final int KEYS_MAX = 32;
     private static final int HOLDERS_MAX = 256;
@@ -62,6 +64,7 @@ final class LockReserve {
         return FIELDS.where(key).count(keys) <= HOLDERS_MAX
                 && FIELDS.where(key)
                         .scan(keys)
-                        .allMatch(row -> row.key().name().length() + row.value().bytes().length() <= HOLDER_BYTES_MAX);
+                        .allMatch(row ->
+                                row.key().name().length() + row.value().bytes().length() <= HOLDER_BYTES_MAX);
     }
 }

@@ -1,21 +1,23 @@
 package io.althing.feature.redis.state.data;
 
-import java.util.ArrayList;
-import java.util.List;
-import io.althing.store.module.Workspace;
-import java.util.Map;
-import java.util.function.Consumer;
-import io.althing.store.data.Bytes;
-import io.althing.store.cluster.FeatureLevel;
-import org.jspecify.annotations.Nullable;
-import java.util.TreeMap;
-import io.althing.store.module.KeyspaceView;
-import io.althing.store.auth.Team;
 import static io.althing.feature.redis.state.data.RedisTables.NOTIFICATIONS;
 /// Collects the keyspace notifications of one operation. Not thread-safe.
 ///
 /// Each team has its own value of `notify-keyspace-events`, which applies to the team's keys. All
 /// other keys share one value. So no team can turn the notifications of another team on or off.
+
+import io.althing.store.auth.Team;
+import io.althing.store.cluster.FeatureLevel;
+import io.althing.store.data.Bytes;
+import io.althing.store.module.KeyspaceView;
+import io.althing.store.module.Workspace;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
 public final class Notifications {
     /// The owner of the setting for all keys that belong to no team.
     public static final String SHARED = "";

@@ -1,14 +1,14 @@
 package io.althing.feature.redis.state.data;
 
-import io.althing.store.cluster.FeatureLevel;
 import static io.althing.feature.redis.state.data.RedisTables.FIELD_EXPIRIES;
-import static io.althing.feature.redis.state.data.RedisValue.Type.STRING;
-import static io.althing.feature.redis.state.data.RedisValue.Type.PAGED;
 import static io.althing.feature.redis.state.data.RedisTables.KEYS;
 import static io.althing.feature.redis.state.data.RedisTables.MESSAGES;
+import static io.althing.feature.redis.state.data.RedisValue.Type.PAGED;
+import static io.althing.feature.redis.state.data.RedisValue.Type.STRING;
 
 import io.althing.platform.state.Refusal;
 import io.althing.platform.state.Row;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.Limit;
 import io.althing.store.module.KeyspaceView;
@@ -77,12 +77,12 @@ public final class RedisDatabase {
     private final @Nullable Workspace workspace;
     private final long nowMillis;
     private final LockReserve lockReserve = new LockReserve();
- private @Nullable Notifications notifications;
+    private @Nullable Notifications notifications;
 
     /// The key that the current command has removed in order to overwrite it.
- private @Nullable RedisKey overwritten;
+    private @Nullable RedisKey overwritten;
 
- private int index;
+    private int index;
     private int messages;
 
     /// The keys that commands have used so far; null unless [#track] was called.
@@ -173,7 +173,8 @@ public final class RedisDatabase {
     public @Nullable RedisValue find(RedisKey key) {
         RedisValue value = KEYS.get(keys, key);
         if (value != null && hasExpired(value.expiresAtMillis())) {
-            expire(key, value); return null;
+            expire(key, value);
+            return null;
         }
         if (value != null && (hasExpired(value.firstFieldTtl()) || hasExpired(value.firstFieldDate()))) {
             FieldExpiries.removeExpired(workspace(), key, this::hasExpired);
@@ -212,13 +213,14 @@ public final class RedisDatabase {
         if (value != null && value.type() == PAGED && type == STRING) {
             return value.withText(textOf(key, value));
         }
-        if (value != null && value.type() != type) { throw CommandException.wrongType();
+        if (value != null && value.type() != type) {
+            throw CommandException.wrongType();
         }
         return value;
     }
 
     public void put(RedisKey key, RedisValue given) {
-RedisValue value = given.type() == PAGED ? given.withText(Bytes.EMPTY) : given;
+        RedisValue value = given.type() == PAGED ? given.withText(Bytes.EMPTY) : given;
         requireAtMost(key.name().length(), NAME_BYTES_MAX, "bytes in the name of a key");
         requireAtMost(value.text().length(), STRING_BYTES_MAX, "bytes in a string");
         noteChange(key);
@@ -309,7 +311,8 @@ RedisValue value = given.type() == PAGED ? given.withText(Bytes.EMPTY) : given;
     }
 
     /// Removes a key without an event.
-    public void remove(RedisKey key, RedisValue value) { noteChange(key);
+    public void remove(RedisKey key, RedisValue value) {
+        noteChange(key);
         if (value.hasExpiringFields()) {
             FIELD_EXPIRIES.where(key).delete(workspace(), Integer.MAX_VALUE);
         }

@@ -1,12 +1,13 @@
 package io.althing.feature.redis.state.data;
 
-import io.althing.store.cluster.FeatureLevel;
-import io.althing.store.module.KeyspaceView;
 import static io.althing.feature.redis.state.data.RedisValue.Type.HASH;
 import static io.althing.feature.redis.state.data.RedisValue.Type.PAGED;
+
 import io.althing.platform.state.Row;
 import io.althing.platform.state.Table;
 import io.althing.platform.state.TeamRestore;
+import io.althing.store.cluster.FeatureLevel;
+import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.Workspace;
 import java.util.Objects;
 import java.util.function.Function;
@@ -19,7 +20,9 @@ public final class RedisRestore {
     private static final TeamRestore OF_KEYS = TeamRestore.of()
             .live(RedisTables.KEYS, (_, row) -> isLock(row.value()))
             .rewritten(RedisTables.KEYS, RedisRestore::key)
-            .exportedAs(RedisTables.KEYS, (keys, row) -> withTtlEnd(row.value().withFieldExpiries(0, 0), keys.time()::dateOf));
+            .exportedAs(
+                    RedisTables.KEYS,
+                    (keys, row) -> withTtlEnd(row.value().withFieldExpiries(0, 0), keys.time()::dateOf));
 
     private RedisRestore() {}
 
@@ -33,11 +36,15 @@ public final class RedisRestore {
     }
 
     private static RedisValue withCurrentFields(Workspace keys, RedisKey key, RedisValue value) {
-        return value.type() == HASH && keys.featureLevel() >= FeatureLevel.THIRD ? FieldExpiries.withEarliest(keys, key, value) : value;
+        return value.type() == HASH && keys.featureLevel() >= FeatureLevel.THIRD
+                ? FieldExpiries.withEarliest(keys, key, value)
+                : value;
     }
 
     private static RedisTables.FieldExpiry exported(KeyspaceView keys, RedisTables.FieldExpiry expiry) {
-        return expiry.expiresAtMillis() > 0 ? new RedisTables.FieldExpiry(keys.time().dateOf(expiry.expiresAtMillis())) : expiry;
+        return expiry.expiresAtMillis() > 0
+                ? new RedisTables.FieldExpiry(keys.time().dateOf(expiry.expiresAtMillis()))
+                : expiry;
     }
 
     private static void fieldExpiry(Workspace keys, RedisTables.Part field, RedisTables.@Nullable FieldExpiry wanted) {
@@ -59,7 +66,9 @@ public final class RedisRestore {
     private static void key(Workspace keys, RedisKey key, @Nullable RedisValue wanted) {
         RedisValue value = wanted == null
                 ? null
-                : withTtlEnd(withCurrentFields(keys, key, wanted), date -> keys.time().deadlineOf(date, wanted.createdMillis()));
+                : withTtlEnd(
+                        withCurrentFields(keys, key, wanted),
+                        date -> keys.time().deadlineOf(date, wanted.createdMillis()));
         // A restored key can expire later than its export says, so each round of the restore sends it again.
         if (!keys.time().isSteady() || !Objects.equals(value, RedisTables.KEYS.get(keys, key))) {
             TeamRestore.copy(RedisTables.KEYS, keys, key, value);
@@ -76,7 +85,10 @@ public final class RedisRestore {
                     RedisKey key = keyOf.apply(element);
                     RedisValue value = RedisTables.KEYS.get(keys, key);
                     TeamRestore.require(
-                            wanted == null || value != null && (value.type() == PAGED ? RedisValue.Type.LIST : value.type()) == type && !isLock(value),
+                            wanted == null
+                                    || value != null
+                                            && (value.type() == PAGED ? RedisValue.Type.LIST : value.type()) == type
+                                            && !isLock(value),
                             "the key has expired, or is a lock now");
                     TeamRestore.copy(table, keys, element, wanted);
                     // The revision of a key's row must show each change of its elements.
@@ -92,7 +104,10 @@ public final class RedisRestore {
         rules = withElements(rules, RedisTables.ITEMS, RedisValue.Type.LIST, RedisTables.Position::key);
         rules = withElements(rules, RedisTables.MEMBERS, RedisValue.Type.SET, RedisTables.SetMember::key);
         return withElements(rules, RedisTables.SCORES, RedisValue.Type.ZSET, RedisTables.Part::key)
-                .live(RedisTables.FIELD_EXPIRIES, (keys, row) -> isLock(RedisTables.KEYS.get(keys, row.key().key())))
+                .live(
+                        RedisTables.FIELD_EXPIRIES,
+                        (keys, row) ->
+                                isLock(RedisTables.KEYS.get(keys, row.key().key())))
                 .rewritten(RedisTables.FIELD_EXPIRIES, RedisRestore::fieldExpiry)
                 .exportedAs(RedisTables.FIELD_EXPIRIES, (keys, row) -> exported(keys, row.value()));
     }

@@ -1,13 +1,13 @@
 package io.althing.feature.redis.state.data;
 
-import java.util.stream.Stream;
-import io.althing.platform.encoding.Since;
-import static io.althing.feature.redis.state.data.RedisValue.Type.STRING;
 import static io.althing.feature.redis.state.data.RedisValue.Type.HASH;
 import static io.althing.feature.redis.state.data.RedisValue.Type.LIST;
-import static io.althing.feature.redis.state.data.RedisValue.Type.ZSET;
-import static io.althing.feature.redis.state.data.RedisValue.Type.SET;
 import static io.althing.feature.redis.state.data.RedisValue.Type.PAGED;
+import static io.althing.feature.redis.state.data.RedisValue.Type.SET;
+import static io.althing.feature.redis.state.data.RedisValue.Type.STRING;
+import static io.althing.feature.redis.state.data.RedisValue.Type.ZSET;
+
+import io.althing.platform.encoding.Since;
 import io.althing.platform.state.Empty;
 import io.althing.platform.state.Retention;
 import io.althing.platform.state.Slice;
@@ -16,6 +16,7 @@ import io.althing.platform.state.Timer;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Defines all tables of the state machine `redis`, with their key and value types.
 public final class RedisTables {
@@ -58,7 +59,8 @@ public final class RedisTables {
     }
 
     /// One published message, or some keyspace notifications with an empty channel and payload.
-    public record Published(Bytes channel, Bytes payload, @Since(3) List<Notification> notifications) {
+    public record Published(
+            Bytes channel, Bytes payload, @Since(3) List<Notification> notifications) {
         public Published(Bytes channel, Bytes payload) {
             this(channel, payload, List.of());
         }
@@ -163,17 +165,32 @@ public final class RedisTables {
     static final Table<ExpiringField, Empty> FIELD_ORDER =
             Table.ofKeys(15, "field-order", ExpiringField.class).since(FeatureLevel.THIRD);
 
-    public static final Table<Part, FieldExpiry> FIELD_EXPIRIES = Table.of(14, "field-expiries", Part.class, FieldExpiry.class)
+    public static final Table<Part, FieldExpiry> FIELD_EXPIRIES = Table.of(
+                    14, "field-expiries", Part.class, FieldExpiry.class)
             .since(FeatureLevel.THIRD)
-            .indexedBy(FIELD_ORDER, (field, expiry) -> List.of(new ExpiringField(field.key, expiry.expiresAtMillis, field.name)))
+            .indexedBy(
+                    FIELD_ORDER,
+                    (field, expiry) -> List.of(new ExpiringField(field.key, expiry.expiresAtMillis, field.name)))
             .retention(Retention.ownedByUsers("A user deletes the field, or the field expires."));
 
-    public static final Table<Owner, EventFlags> NOTIFICATIONS = Table.of(16, "notifications", Owner.class, EventFlags.class)
+    public static final Table<Owner, EventFlags> NOTIFICATIONS = Table.of(
+                    16, "notifications", Owner.class, EventFlags.class)
             .since(FeatureLevel.THIRD)
             .retention(Retention.ownedByUsers("A user turns notifications off. Each team has at most one row."));
 
-    public static final List<Table<?, ?>> ALL =
-            List.of(KEYS, FIELDS, ITEMS, SCORES, REMOVALS, MESSAGES, SCRIPTS, MEMBERS, CONVERSION, TEAM_REMOVALS, FIELD_EXPIRIES, NOTIFICATIONS);
+    public static final List<Table<?, ?>> ALL = List.of(
+            KEYS,
+            FIELDS,
+            ITEMS,
+            SCORES,
+            REMOVALS,
+            MESSAGES,
+            SCRIPTS,
+            MEMBERS,
+            CONVERSION,
+            TEAM_REMOVALS,
+            FIELD_EXPIRIES,
+            NOTIFICATIONS);
 
     private RedisTables() {}
 

@@ -18,15 +18,25 @@ import java.util.Locale;
 /// @param client the client that has claimed the key; otherwise empty
 /// @param firstFieldTtl the earliest expiry of a field that is a time to live; otherwise 0
 /// @param firstFieldDate the earliest expiry of a field that is a date; otherwise 0
-public record RedisValue(Type type,
+public record RedisValue(
+        Type type,
         Bytes text,
         long expiresAtMillis,
         long createdMillis,
         boolean isClaimed,
         long head,
-        @Since(2) String client, @Since(3) long firstFieldTtl, @Since(3) long firstFieldDate) {
+        @Since(2) String client,
+        @Since(3) long firstFieldTtl,
+        @Since(3) long firstFieldDate) {
     /// Creates a value without expiring fields.
-    public RedisValue(Type type, Bytes text, long expiresAtMillis, long createdMillis, boolean isClaimed, long head, String client) {
+    public RedisValue(
+            Type type,
+            Bytes text,
+            long expiresAtMillis,
+            long createdMillis,
+            boolean isClaimed,
+            long head,
+            String client) {
         this(type, text, expiresAtMillis, createdMillis, isClaimed, head, client, 0, 0);
     }
 
@@ -61,7 +71,8 @@ public record RedisValue(Type type,
     }
 
     public RedisValue withExpiry(long nextMillis) {
-        return new RedisValue(type, text, nextMillis, createdMillis, isClaimed, head, client, firstFieldTtl, firstFieldDate);
+        return new RedisValue(
+                type, text, nextMillis, createdMillis, isClaimed, head, client, firstFieldTtl, firstFieldDate);
     }
 
     public RedisValue withHead(long next) {

@@ -1,10 +1,5 @@
 package io.althing.feature.redis.state.data;
 
-import io.althing.store.data.Bytes;
-import io.althing.feature.redis.state.data.RedisTables.Content;
-import java.util.Arrays;
-import io.althing.feature.redis.state.data.RedisTables.Position;
-import io.althing.store.data.Limit;
 import static io.althing.feature.redis.state.data.RedisTables.ITEMS;
 import static io.althing.feature.redis.state.data.RedisValue.Type.PAGED;
 /// Reads and changes parts of one string. Not thread-safe.
@@ -12,6 +7,13 @@ import static io.althing.feature.redis.state.data.RedisValue.Type.PAGED;
 /// A string that is changed in parts, such as the bitmap of a Bloom filter, is split into pages when
 /// it exceeds one page. Setting a bit then rewrites one page, and not the whole string. A page that
 /// is missing or short is filled with zeros.
+
+import io.althing.feature.redis.state.data.RedisTables.Content;
+import io.althing.feature.redis.state.data.RedisTables.Position;
+import io.althing.store.data.Bytes;
+import io.althing.store.data.Limit;
+import java.util.Arrays;
+
 public final class StringBytes {
     private static final int PAGE_BYTES = 2 << 10;
 
@@ -109,6 +111,7 @@ public final class StringBytes {
     }
 
     /// Records the changes of [#write], with the names of their keyspace events.
-public void save(String... events) { database.changed(key, value, events);
+    public void save(String... events) {
+        database.changed(key, value, events);
     }
 }
