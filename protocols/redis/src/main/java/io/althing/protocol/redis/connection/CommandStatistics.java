@@ -11,10 +11,10 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.regex.Matcher;
-/// Counts the commands, errors and bytes of all Redis connections of a member, for `INFO`.
-/// Thread-safe.
 import java.util.regex.Pattern;
 
+/// Counts the commands, errors and bytes of all Redis connections of a member, for `INFO`.
+/// Thread-safe.
 final class CommandStatistics {
     /// Scripts can invent error codes, so only this many different ones are counted.
     private static final int ERROR_CODES_MAX = 128;

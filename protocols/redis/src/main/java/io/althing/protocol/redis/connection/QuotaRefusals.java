@@ -1,10 +1,10 @@
 package io.althing.protocol.redis.connection;
 
 import java.util.concurrent.TimeUnit;
-/// Counts and logs the writes that are refused because the Redis feature has reached its quota.
-/// Thread-safe.
 import java.util.concurrent.atomic.AtomicLong;
 
+/// Counts and logs the writes that are refused because the Redis feature has reached its quota.
+/// Thread-safe.
 final class QuotaRefusals {
     private static final System.Logger LOG = System.getLogger(QuotaRefusals.class.getName());
     private static final long WARNING_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(10);

@@ -17,15 +17,15 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
 /// Computes the reply to `INFO`. It reads the store, so use it on a thread that may do so.
 ///
 /// @param seesAll whether the user may read all keys. Other users learn nothing about the data or
 ///     the commands of others
 /// @param port the port at which the client has connected
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
-
 record ServerInfo(RedisEnvironment environment, boolean seesAll, int port) {
     /// Keys are stored in the order of their hashes, so the first ones are a random sample.
     private static final int SAMPLED_KEYS_MAX = 1_000;

@@ -11,7 +11,6 @@ import static io.althing.feature.redis.state.command.RedisReplies.flag;
 import static io.althing.feature.redis.state.command.RedisReplies.integer;
 import static io.althing.feature.redis.state.data.RedisTables.FIELDS;
 import static io.althing.feature.redis.state.data.RedisValue.Type.HASH;
-/// The commands for the expiries of the fields of a hash. An instance works on one hash.
 
 import io.althing.feature.redis.state.data.CommandException;
 import io.althing.feature.redis.state.data.FieldExpiries;
@@ -29,6 +28,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
+/// The commands for the expiries of the fields of a hash. An instance works on one hash.
 final class FieldExpiryCommands {
     private static final Map<String, String> UNITS =
             new TreeMap<>(Map.of("hexpire", "ex", "hpexpire", "px", "hexpireat", "exat", "hpexpireat", "pxat"));

@@ -11,8 +11,6 @@ import static io.althing.feature.redis.state.command.RedisReplies.integer;
 import static io.althing.feature.redis.state.command.RedisReplies.text;
 import static io.althing.feature.redis.state.data.RedisTables.SCORES;
 import static io.althing.feature.redis.state.data.RedisValue.Type.ZSET;
-/// The commands for places, which are members of a sorted set. An instance holds the options of one
-/// search. A search examines all members, because a key has few.
 
 import io.althing.feature.redis.state.data.CommandException;
 import io.althing.feature.redis.state.data.GeoPoint;
@@ -35,6 +33,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
+/// The commands for places, which are members of a sorted set. An instance holds the options of one
+/// search. A search examines all members, because a key has few.
 final class GeoCommands {
     private static final int PLACE_STEPS = 20;
     private static final int PRINT_STEPS = 200;

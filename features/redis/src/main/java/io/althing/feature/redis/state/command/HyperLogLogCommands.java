@@ -7,7 +7,6 @@ import static io.althing.feature.redis.state.command.RedisReplies.OK;
 import static io.althing.feature.redis.state.command.RedisReplies.flag;
 import static io.althing.feature.redis.state.command.RedisReplies.integer;
 import static io.althing.feature.redis.state.data.RedisValue.Type.STRING;
-/// The commands that estimate how many distinct elements a key has seen.
 
 import io.althing.feature.redis.state.data.HyperLogLog;
 import io.althing.feature.redis.state.data.RedisKey;
@@ -16,6 +15,7 @@ import io.althing.feature.redis.state.reply.RedisReply;
 import io.althing.store.data.Bytes;
 import java.util.List;
 
+/// The commands that estimate how many distinct elements a key has seen.
 final class HyperLogLogCommands {
     /// The cost of decoding, encoding or counting the registers.
     private static final int PASS_STEPS = HyperLogLog.REGISTERS / 16;

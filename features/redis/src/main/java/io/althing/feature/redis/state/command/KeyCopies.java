@@ -10,7 +10,6 @@ import static io.althing.feature.redis.state.data.RedisTables.ITEMS;
 import static io.althing.feature.redis.state.data.RedisTables.MEMBERS;
 import static io.althing.feature.redis.state.data.RedisTables.SCORES;
 import static io.althing.feature.redis.state.data.RedisValue.Type.SET;
-/// The commands that rename, copy and move a key of any type.
 
 import io.althing.feature.redis.state.data.CommandException;
 import io.althing.feature.redis.state.data.FieldExpiries;
@@ -24,6 +23,7 @@ import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.module.Workspace;
 import java.util.List;
 
+/// The commands that rename, copy and move a key of any type.
 final class KeyCopies {
     private static final String SAME_KEY = "ERR source and destination objects are the same";
 

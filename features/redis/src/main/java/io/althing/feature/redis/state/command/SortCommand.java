@@ -10,7 +10,6 @@ import static io.althing.feature.redis.state.data.RedisTables.ITEMS;
 import static io.althing.feature.redis.state.data.RedisValue.Type.HASH;
 import static io.althing.feature.redis.state.data.RedisValue.Type.LIST;
 import static io.althing.feature.redis.state.data.RedisValue.Type.PAGED;
-/// Implements `SORT` and `SORT_RO`. An instance holds the options of one command.
 import static io.althing.feature.redis.state.data.RedisValue.Type.SET;
 import static io.althing.feature.redis.state.data.RedisValue.Type.STRING;
 import static io.althing.feature.redis.state.data.RedisValue.Type.ZSET;
@@ -31,6 +30,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
+/// Implements `SORT` and `SORT_RO`. An instance holds the options of one command.
 final class SortCommand {
     /// About the cost of the comparisons that sort one element, besides that of its bytes.
     private static final int ELEMENT_STEPS = 40;

@@ -8,8 +8,6 @@ import static io.althing.feature.redis.state.command.RedisReplies.array;
 import static io.althing.feature.redis.state.command.RedisReplies.bulk;
 import static io.althing.feature.redis.state.command.RedisReplies.integer;
 import static io.althing.feature.redis.state.data.RedisValue.Type.SET;
-/// The commands for the union, the intersection and the difference of sorted sets. A source may also
-/// be a plain set, whose members then have the score 1. An instance holds one command's arguments.
 import static io.althing.feature.redis.state.data.RedisValue.Type.ZSET;
 
 import io.althing.feature.redis.state.data.CommandException;
@@ -28,6 +26,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
+/// The commands for the union, the intersection and the difference of sorted sets. A source may also
+/// be a plain set, whose members then have the score 1. An instance holds one command's arguments.
 final class SortedSetCombinations {
     private static final int MEMBER_STEPS = 10;
 

@@ -3,11 +3,11 @@ package io.althing.feature.redis.state.data;
 import io.althing.store.data.Bytes;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Arrays;
+
 /// Estimates the number of distinct elements, with the hash function, the estimator and the stored
 /// format of Redis. It reads Redis' sparse and dense formats, and writes the dense one. Not
 /// thread-safe.
-import java.util.Arrays;
-
 public final class HyperLogLog {
     public static final int REGISTERS = 1 << 14;
 

@@ -3,17 +3,17 @@ package io.althing.feature.redis.state.data;
 import static io.althing.feature.redis.state.data.RedisTables.FIELDS;
 import static io.althing.feature.redis.state.data.RedisTables.KEYS;
 import static io.althing.feature.redis.state.data.RedisValue.Type.HASH;
-/// Keeps room for locks. When the feature has reached its quota, only an operation that takes or
-/// releases a lock may use the reserve above the quota. Not thread-safe.
-///
-/// Redis has no command for locks, so this class recognises them by what an operation leaves
-/// behind: a few small keys that expire, of which `NX` or a script has created at least one.
 import static io.althing.feature.redis.state.data.RedisValue.Type.STRING;
 
 import io.althing.store.module.Workspace;
 import java.util.ArrayList;
 import java.util.List;
 
+/// Keeps room for locks. When the feature has reached its quota, only an operation that takes or
+/// releases a lock may use the reserve above the quota. Not thread-safe.
+///
+/// Redis has no command for locks, so this class recognises them by what an operation leaves
+/// behind: a few small keys that expire, of which `NX` or a script has created at least one.
 final class LockReserve {
     private static final int KEYS_MAX = 32;
     private static final int HOLDERS_MAX = 256;

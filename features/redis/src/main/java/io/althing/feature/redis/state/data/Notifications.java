@@ -1,10 +1,6 @@
 package io.althing.feature.redis.state.data;
 
 import static io.althing.feature.redis.state.data.RedisTables.NOTIFICATIONS;
-/// Collects the keyspace notifications of one operation. Not thread-safe.
-///
-/// Each team has its own value of `notify-keyspace-events`, which applies to the team's keys. All
-/// other keys share one value. So no team can turn the notifications of another team on or off.
 
 import io.althing.store.auth.Team;
 import io.althing.store.cluster.FeatureLevel;
@@ -18,6 +14,10 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
+/// Collects the keyspace notifications of one operation. Not thread-safe.
+///
+/// Each team has its own value of `notify-keyspace-events`, which applies to the team's keys. All
+/// other keys share one value. So no team can turn the notifications of another team on or off.
 public final class Notifications {
     /// The owner of the setting for all keys that belong to no team.
     public static final String SHARED = "";

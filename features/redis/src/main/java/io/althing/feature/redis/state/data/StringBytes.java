@@ -2,11 +2,6 @@ package io.althing.feature.redis.state.data;
 
 import static io.althing.feature.redis.state.data.RedisTables.ITEMS;
 import static io.althing.feature.redis.state.data.RedisValue.Type.PAGED;
-/// Reads and changes parts of one string. Not thread-safe.
-///
-/// A string that is changed in parts, such as the bitmap of a Bloom filter, is split into pages when
-/// it exceeds one page. Setting a bit then rewrites one page, and not the whole string. A page that
-/// is missing or short is filled with zeros.
 
 import io.althing.feature.redis.state.data.RedisTables.Content;
 import io.althing.feature.redis.state.data.RedisTables.Position;
@@ -14,6 +9,11 @@ import io.althing.store.data.Bytes;
 import io.althing.store.data.Limit;
 import java.util.Arrays;
 
+/// Reads and changes parts of one string. Not thread-safe.
+///
+/// A string that is changed in parts, such as the bitmap of a Bloom filter, is split into pages when
+/// it exceeds one page. Setting a bit then rewrites one page, and not the whole string. A page that
+/// is missing or short is filled with zeros.
 public final class StringBytes {
     private static final int PAGE_BYTES = 2 << 10;
 
