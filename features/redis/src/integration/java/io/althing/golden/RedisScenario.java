@@ -30,7 +30,8 @@ record RedisScenario(Recording log) {
             sadd set a b c d e f, srem set a, spop set, spop set 2, sadd more b c x, smove more set x
             sinterstore both set more, sunionstore either set more, sdiffstore only set more
             set redisson_unlock_latch:lock 1 px 86400000
-            althing.events KEA, setbit bits 20000 1, setrange bits 1 a, bitfield bits incrby u8 0 1, bitop not flipped bits
+            althing.events KEA, setbit bits 20000 1, setrange bits 1 a, bitfield bits incrby u8 0 1
+            bitop not flipped bits
             hsetex fields ex 86400 fields 2 a 1 b 2, hexpireat fields 9000000000 fields 1 b, hgetex fields fields 1 a
             copy fields copied, hpersist copied fields 1 a, hgetdel copied fields 1 b, move copied 4, pfadd visits a b
             pfmerge merged visits, msetex 1 m 1 ex 86400, linsert list after j k, lmove list moved left right

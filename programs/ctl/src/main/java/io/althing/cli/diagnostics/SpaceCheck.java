@@ -113,9 +113,8 @@ final class SpaceCheck {
         if (use.feature.equals("audit")) {
             advice = "raise its quota with --feature-quota-bytes audit=BYTES, or lower --audit-retention";
         } else if (use.feature.equals("redis")) {
-            advice =
-                    "keys are never evicted, and only locks may exceed the quota, by a tenth: give cached keys an expiry,"
-                            + " delete keys, or raise the quota with --feature-quota-bytes redis=BYTES";
+            advice = "keys are never evicted, and only locks may exceed the quota, by a tenth: give cached"
+                    + " keys an expiry, delete keys, or raise the quota with --feature-quota-bytes redis=BYTES";
         } else if (!isEtcd) {
             advice = "delete some of its data, or raise its quota with --feature-quota-bytes " + use.feature + "=BYTES";
         } else if (old > used / 2) {

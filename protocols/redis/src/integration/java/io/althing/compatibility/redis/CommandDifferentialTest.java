@@ -18,8 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Random commands, scripts and transactions get the same replies, errors and keyspace notifications
-/// from a cluster and from Valkey.
+/// Random commands, scripts and transactions get the same replies, errors and keyspace
+/// notifications from a cluster and from Valkey.
 @Tag("extended")
 class CommandDifferentialTest {
     private static final int ROUNDS = 40;

@@ -117,8 +117,8 @@ class ThirdLevelTest {
     @Tag("thorough")
     void theLargestHashWithExpiringFieldsAndTheLargestBitmapCanBeDeleted() {
         raise(FeatureLevel.THIRD);
-        String fill =
-                "for i = 1, 2000 do redis.call('hsetex', 'h', 'ex', 99, 'fields', 1, ('f'):rep(75) .. ARGV[1] .. '-' .. i, 1) end";
+        String fill = "for i = 1, 2000 do redis.call('hsetex', 'h', 'ex', 99, 'fields', 1,"
+                + " ('f'):rep(75) .. ARGV[1] .. '-' .. i, 1) end";
         for (int i = 0; i < 25; i++) {
             assertThat(call("eval", fill, "0", "" + i)).startsWith("Null");
         }

@@ -13,9 +13,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Executes one blocking command, such as `BLPOP`, outside of a transaction. The state machine never
-/// blocks, so this class retries the command whenever one of its keys gets an element. Use it only
-/// on the event loop of its connection.
+/// Executes one blocking command, such as `BLPOP`, outside of a transaction. The state machine
+/// never blocks, so this class retries the command whenever one of its keys gets an element. Use it
+/// only on the event loop of its connection.
 final class BlockingPop {
     private static final Set<String> NAMES =
             Set.of("blpop", "brpop", "blmpop", "blmove", "brpoplpush", "bzpopmin", "bzpopmax", "bzmpop");

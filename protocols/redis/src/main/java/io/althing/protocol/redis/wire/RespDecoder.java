@@ -18,8 +18,8 @@ import java.util.List;
 ///
 /// An incomplete command stays in the input buffer, where the server counts its memory.
 public final class RespDecoder extends ByteToMessageDecoder {
-    /// Is emitted in the place of a command that is too large. The bytes of that command are skipped,
-    /// so that the client gets an error and keeps its connection.
+    /// Is emitted in the place of a command that is too large. The bytes of that command are
+    /// skipped, so that the client gets an error and keeps its connection.
     public static final RedisWords TOO_LARGE = new RedisWords(List.of(Bytes.utf8("(too large)")));
 
     /// Redis treats a longer word as invalid input. So do we, and also a command of so many words.

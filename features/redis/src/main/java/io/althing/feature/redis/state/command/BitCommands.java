@@ -20,7 +20,8 @@ import java.util.function.IntBinaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The commands that treat a string as an array of bits. Bit 0 is the highest bit of the first byte.
+/// The commands that treat a string as an array of bits. Bit 0 is the highest bit of the first
+/// byte.
 final class BitCommands {
     /// The number of bits in the longest string of Redis. Our own limit is lower.
     private static final long BITS_MAX = 1L << 32;
@@ -119,8 +120,8 @@ final class BitCommands {
         return new BitRange(first * unit, last * unit + unit - 1);
     }
 
-    /// Returns the bytes of a range from `offset` on, up to one chunk. The bits outside of the range
-    /// are zero.
+    /// Returns the bytes of a range from `offset` on, up to one chunk. The bits outside of the
+    /// range are zero.
     ///
     /// @param flip the bits to invert in each byte of the range
     private static byte[] chunk(StringBytes string, BitRange range, long offset, int flip) {

@@ -74,9 +74,10 @@ final class KeyspaceCommands {
                 withoutKey("althing.events", 2, WRITE, KeyspaceCommands::setEvents));
     }
 
-    /// Implements `ALTHING.EVENTS flags`, which is how `CONFIG SET notify-keyspace-events` reaches the
-    /// log. Applications add the flags that they need when they start, so any user who may write can
-    /// do that. Removing a flag could break other applications, and so needs all keys of its owner.
+    /// Implements `ALTHING.EVENTS flags`, which is how `CONFIG SET notify-keyspace-events` reaches
+    /// the log. Applications add the flags that they need when they start, so any user who may
+    /// write can do that. Removing a flag could break other applications, and so needs all keys of
+    /// its owner.
     private static RedisReply setEvents(RedisExecution run, RedisWords words) {
         String flags = Notifications.parse(words.quoted(1));
         String owner = Notifications.ownerOf(run.workspace().team());
@@ -145,8 +146,8 @@ final class KeyspaceCommands {
                 + (element.value() instanceof Content content ? content.bytes().length() : 0);
     }
 
-    /// Removes the key in which a command stores its result, and returns whether there is anything to
-    /// store.
+    /// Removes the key in which a command stores its result, and returns whether there is anything
+    /// to store.
     static boolean prepareStore(RedisExecution run, RedisKey key, int size) {
         if (size == 0) {
             delete(run, key);

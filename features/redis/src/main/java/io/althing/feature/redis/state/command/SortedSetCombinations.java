@@ -26,8 +26,9 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// The commands for the union, the intersection and the difference of sorted sets. A source may also
-/// be a plain set, whose members then have the score 1. An instance holds one command's arguments.
+/// The commands for the union, the intersection and the difference of sorted sets. A source may
+/// also be a plain set, whose members then have the score 1. An instance holds one command's
+/// arguments.
 final class SortedSetCombinations {
     private static final int MEMBER_STEPS = 10;
 
@@ -116,7 +117,8 @@ final class SortedSetCombinations {
         }
     }
 
-    /// Returns the members of a source with their weighted scores. Infinity times 0 is not a number.
+    /// Returns the members of a source with their weighted scores. Infinity times 0 is not a
+    /// number.
     private Map<Bytes, Double> read(Source source) {
         run.step((long) MEMBER_STEPS * source.size);
         var scores = new TreeMap<Bytes, Double>();

@@ -173,8 +173,8 @@ final class SortedSetRanges {
         return integer(members.size());
     }
 
-    /// Returns the members between two bounds such as `[a`, `(a`, `-` and `+`. Redis defines this only
-    /// for members that all have the same score.
+    /// Returns the members between two bounds such as `[a`, `(a`, `-` and `+`. Redis defines this
+    /// only for members that all have the same score.
     private static Slice<Part, Score> byName(RedisExecution run, RedisWords words, boolean isReversed) {
         String min = words.quoted(isReversed ? 3 : 2);
         String max = words.quoted(isReversed ? 2 : 3);

@@ -1,7 +1,8 @@
 package io.althing.feature.redis.state.data;
 
-/// A place on the earth, in degrees. Redis stores it as the score of a sorted set: a geohash with 26
-/// bits for each coordinate. All members must compute the same distances, so this uses [StrictMath].
+/// A place on the earth, in degrees. Redis stores it as the score of a sorted set: a geohash with
+/// 26 bits for each coordinate. All members must compute the same distances, so this uses
+/// [StrictMath].
 public record GeoPoint(double longitude, double latitude) {
     private static final double LONGITUDE_MAX = 180;
 
@@ -43,7 +44,8 @@ public record GeoPoint(double longitude, double latitude) {
         return (long) ((degrees + max) / (2 * max) * (1L << BITS));
     }
 
-    /// Returns the standard geohash, whose latitudes reach the poles. Its last character is always 0.
+    /// Returns the standard geohash, whose latitudes reach the poles. Its last character is always
+    /// 0.
     public String geohash() {
         long hash = hash(90);
         var text = new StringBuilder();

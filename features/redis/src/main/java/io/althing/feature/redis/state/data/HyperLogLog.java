@@ -95,7 +95,8 @@ public final class HyperLogLog {
         return hash ^ (hash >>> 47);
     }
 
-    /// Returns the estimate of Ertl, "New cardinality estimation algorithms for HyperLogLog sketches".
+    /// Returns the estimate of Ertl, "New cardinality estimation algorithms for HyperLogLog
+    /// sketches".
     public long count() {
         int[] histogram = new int[1 << REGISTER_BITS];
         for (byte rank : registers) {

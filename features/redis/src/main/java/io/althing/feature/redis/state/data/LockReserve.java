@@ -19,7 +19,8 @@ final class LockReserve {
     private static final int HOLDERS_MAX = 256;
     private static final int HOLDER_BYTES_MAX = 256;
 
-    /// Redisson's fair locks and fenced locks keep their queues and tokens in keys without an expiry.
+    /// Redisson's fair locks and fenced locks keep their queues and tokens in keys without an
+    /// expiry.
     private static final String REDISSON_PREFIX = "redisson_lock_";
 
     private final List<RedisKey> written = new ArrayList<>();

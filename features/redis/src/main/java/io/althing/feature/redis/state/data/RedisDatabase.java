@@ -204,8 +204,8 @@ public final class RedisDatabase {
         return value.type() == PAGED ? new StringBytes(this, key, value).copy(0, value.stringLength()) : value.text();
     }
 
-    /// Returns the value of a key, or null if it does not exist or has expired. A paged string comes
-    /// with its whole text.
+    /// Returns the value of a key, or null if it does not exist or has expired. A paged string
+    /// comes with its whole text.
     ///
     /// @throws CommandException if the key has another type
     public @Nullable RedisValue find(RedisKey key, RedisValue.Type type) {

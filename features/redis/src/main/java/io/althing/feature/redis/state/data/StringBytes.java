@@ -11,9 +11,9 @@ import java.util.Arrays;
 
 /// Reads and changes parts of one string. Not thread-safe.
 ///
-/// A string that is changed in parts, such as the bitmap of a Bloom filter, is split into pages when
-/// it exceeds one page. Setting a bit then rewrites one page, and not the whole string. A page that
-/// is missing or short is filled with zeros.
+/// A string that is changed in parts, such as the bitmap of a Bloom filter, is split into pages
+/// when it exceeds one page. Setting a bit then rewrites one page, and not the whole string. A page
+/// that is missing or short is filled with zeros.
 public final class StringBytes {
     private static final int PAGE_BYTES = 2 << 10;
 
@@ -72,7 +72,8 @@ public final class StringBytes {
         return result;
     }
 
-    /// Copies the bytes that two parts of the string have in common. Each part starts at its offset.
+    /// Copies the bytes that two parts of the string have in common. Each part starts at its
+    /// offset.
     private static void copyOverlap(byte[] from, int fromOffset, byte[] to, int toOffset) {
         int start = Math.max(fromOffset, toOffset);
         int end = Math.min(fromOffset + from.length, toOffset + to.length);
