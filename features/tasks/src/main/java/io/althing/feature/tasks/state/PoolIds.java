@@ -4,8 +4,11 @@ import io.althing.feature.tasks.state.TaskTables.Actor;
 import io.althing.feature.tasks.state.TaskTables.ActorSpec;
 import io.althing.feature.tasks.state.TaskTables.Group;
 import io.althing.feature.tasks.state.TaskTables.Node;
+import io.althing.store.auth.Team;
+import io.althing.store.auth.UserPermissions;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.module.KeyspaceView;
+import io.althing.store.module.Workspace;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -65,8 +68,19 @@ public final class PoolIds {
                 : id + SEPARATOR + pool;
     }
 
-    /// Returns the actors that have an id, of any pool.
-    static Stream<Actor> actors(KeyspaceView keys, String id) {
+    /// Returns the actors that have an id. A team gets only those of the pools that it can use, so
+    /// that it cannot confirm others.
+    static Stream<Actor> visibleActors(Workspace keys, String id) {
+        if (keys.featureLevel() < FeatureLevel.THIRD || !(keys.team() instanceof Team team)) {
+            return actors(keys, id);
+        }
+        UserPermissions granted = keys.auth().teams().permissions(team);
+        return actors(keys, id)
+                .filter(actor ->
+                        TaskModule.toRunIn(actor.spec().pool()).stream().allMatch(granted::includes));
+    }
+
+    private static Stream<Actor> actors(KeyspaceView keys, String id) {
         Stream<Actor> plain = Stream.ofNullable(TaskTables.ACTORS.get(keys, id));
         return keys.featureLevel() < FeatureLevel.THIRD
                 ? plain

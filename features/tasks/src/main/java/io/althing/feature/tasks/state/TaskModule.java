@@ -26,7 +26,6 @@ import io.althing.feature.tasks.state.TaskTables.Session;
 import io.althing.platform.state.Refusal;
 import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.auth.RangePermission;
-import io.althing.store.auth.Team;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Bytes;
@@ -347,19 +346,10 @@ public final class TaskModule extends TypedStateMachine<TaskOperation> {
     }
 
     private static void checkIncarnation(TaskOperation.CheckIncarnation check, Workspace keys) {
-        // A team must not confirm the actors of a pool that it cannot use.
-        Team team = keys.featureLevel() < FeatureLevel.THIRD ? null : keys.team();
-        if (PoolIds.actors(keys, check.actor())
-                .filter(actor ->
-                        team == null || mayRunIn(keys, team, actor.spec().pool()))
-                .noneMatch(actor -> isCurrent(actor, check.incarnation()))) {
+        if (PoolIds.visibleActors(keys, check.actor()).noneMatch(actor -> isCurrent(actor, check.incarnation()))) {
             throw Fencing.STALE_INCARNATION.because("incarnation " + check.incarnation()
                     + " of the actor has ended, so nothing is written: the actor is dead or runs elsewhere");
         }
-    }
-
-    private static boolean mayRunIn(Workspace keys, Team team, String pool) {
-        return toRunIn(pool).stream().allMatch(keys.auth().teams().permissions(team)::includes);
     }
 
     @Override
@@ -380,7 +370,7 @@ public final class TaskModule extends TypedStateMachine<TaskOperation> {
         };
     }
 
-    private static List<RangePermission> toRunIn(String pool) {
+    static List<RangePermission> toRunIn(String pool) {
         return RangePermission.writing(List.of(TaskPools.permissionKey(pool)));
     }
 
