@@ -9,11 +9,40 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
-/// Checks that the flags with which a member finds its cluster fit together.
+/// Parses `--initial-cluster`, and checks that the flags with which a member finds its cluster fit
+/// together.
 final class InitialClusterCheck {
     private InitialClusterCheck() {}
+
+    /// Parses `--initial-cluster` into peer URLs by member name. The map is empty if the flag is
+    /// not set.
+    static Map<String, List<String>> founders(String value, Predicate<String> isUrl, ConfigErrors configErrors) {
+        Map<String, List<String>> members = new TreeMap<>();
+        if (value.isEmpty()) {
+            return members;
+        }
+        for (String part : value.split(",", -1)) {
+            int equals = part.indexOf('=');
+            if (equals <= 0) {
+                configErrors.add("--initial-cluster has \"" + part + "\" where name=url is expected");
+                continue;
+            }
+            String url = part.substring(equals + 1).trim();
+            if (isUrl.test(url)) {
+                members.computeIfAbsent(part.substring(0, equals).trim(), any -> new ArrayList<>())
+                        .add(url);
+            }
+        }
+        if (members.size() > 7) {
+            configErrors.add(
+                    "--initial-cluster names " + members.size() + " members; a new cluster can have at most 7");
+        }
+        return members;
+    }
 
     static void check(
             String name, List<String> advertisePeers, Map<String, List<String>> cluster, ConfigErrors configErrors) {

@@ -1,6 +1,7 @@
 package io.althing.server.config;
 
 import io.althing.journal.disk.LocalDisk;
+import io.althing.node.ApplyStep;
 import io.althing.node.DiskBudget;
 import io.althing.node.MemberOptions;
 import io.althing.node.StorageQuota;
@@ -19,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Validates the raw [Settings] and converts them into a [ServerConfig].
@@ -59,7 +59,8 @@ public final class ServerConfigParser {
         AddressOptions shared = AddressOptions.of(settings, advertiseClients, configErrors);
         List<String> listenClients = listenClients(shared);
         List<String> listenPeers = urls(Setting.LISTEN_PEER_URLS);
-        Map<String, List<String>> named = founders();
+        Map<String, List<String>> named = InitialClusterCheck.founders(
+                settings.value(Setting.INITIAL_CLUSTER), url -> isUrl(Setting.INITIAL_CLUSTER, url), configErrors);
         List<String> advertisePeers = settings.isGiven(Setting.INITIAL_ADVERTISE_PEER_URLS)
                 ? urls(Setting.INITIAL_ADVERTISE_PEER_URLS)
                 : named.getOrDefault(name, listenPeers);
@@ -123,11 +124,17 @@ public final class ServerConfigParser {
     }
 
     private ServerConfig.Recovery recovery() {
+        List<String> skipped = settings.list(Setting.SKIP_COMMAND);
+        // Members that can still form a majority must agree on a skip.
+        if (!skipped.isEmpty() && !isTrue(Setting.FORCE_NEW_CLUSTER)) {
+            configErrors.add("--skip-command needs --force-new-cluster; while a majority of the members can run, use"
+                    + " `althing ctl skip-command`");
+        }
         return new ServerConfig.Recovery(
                 isTrue(Setting.AUTO_REPAIR),
                 isTrue(Setting.FORCE_NEW_CLUSTER),
                 isTrue(Setting.ACCEPT_DATA_LOSS),
-                SkipFlag.parse(settings.list(Setting.SKIP_COMMAND), isTrue(Setting.FORCE_NEW_CLUSTER), configErrors));
+                configErrors.parseEach(Setting.SKIP_COMMAND, skipped, ApplyStep::parse));
     }
 
     /// Checks what can be judged only when each setting is valid, and throws all errors.
@@ -227,33 +234,6 @@ public final class ServerConfigParser {
                 }
             }
         }
-    }
-
-    /// Parses `--initial-cluster` into peer URLs by member name. The map is empty if the flag is
-    /// not set.
-    private Map<String, List<String>> founders() {
-        String value = settings.value(Setting.INITIAL_CLUSTER);
-        Map<String, List<String>> members = new TreeMap<>();
-        if (value.isEmpty()) {
-            return members;
-        }
-        for (String part : value.split(",", -1)) {
-            int equals = part.indexOf('=');
-            if (equals <= 0) {
-                configErrors.add("--initial-cluster has \"" + part + "\" where name=url is expected");
-                continue;
-            }
-            String url = part.substring(equals + 1).trim();
-            if (isUrl(Setting.INITIAL_CLUSTER, url)) {
-                members.computeIfAbsent(part.substring(0, equals).trim(), any -> new ArrayList<>())
-                        .add(url);
-            }
-        }
-        if (members.size() > 7) {
-            configErrors.add(
-                    "--initial-cluster names " + members.size() + " members; a new cluster can have at most 7");
-        }
-        return members;
     }
 
     /// Parses the storage quota. As in etcd, 0 selects the default quota, and a negative value

@@ -54,7 +54,7 @@ public final class BrokerAddresses {
     }
 
     /// Returns the address that messages and their ids name as the host that stores them. Clients
-    /// connect there to look up a message by its id. The format has no room for a host name.
+    /// connect there to look up a message by its id. The format cannot hold a host name.
     InetSocketAddress storeHost(ClientRoute route) {
         ServerAddress own = port.own(route).orElse(null);
         return own != null && NetUtil.createInetAddressFromIpAddressString(own.host()) instanceof InetAddress host
