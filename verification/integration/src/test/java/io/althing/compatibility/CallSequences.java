@@ -17,7 +17,7 @@ import java.util.stream.Gatherers;
 /// Compares sequences of calls with a server that applies writes in the background, as Nacos and
 /// Apollo do. A read is therefore repeated for a while before its difference counts.
 public final class CallSequences {
-    private static final Duration SETTLING_MAX = Duration.ofSeconds(10);
+    private static final Duration SETTLING_MAX = Duration.ofSeconds(Long.getLong("differential.settling", 10));
     private static final int CONCURRENT_CASES = 12;
 
     /// One call.

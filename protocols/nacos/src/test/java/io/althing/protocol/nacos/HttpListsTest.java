@@ -73,7 +73,7 @@ class HttpListsTest {
         assertThat(get("/v1/cs/configs?search=blur&tenant=*&dataId=web.yaml")).contains("\"tenant\":\"search\"");
         publish("search", "web.yaml", "content=without:+appName");
         assertThat(get(search + "accurate&dataId=&group=&appName=we")).contains("\"totalCount\":1");
-        assertThat(get("/v3/admin/cs/config/list?namespaceId=search&configDetail=n*test"))
+        assertThat(get("/v3/admin/cs/config/list?namespaceId=search&configDetail=*n*test*"))
                 .contains("\"code\":0", "\"totalCount\":1", "\"groupName\":\"g\"");
         assertThat(get(search + "blur&config_tags=a")).startsWith("400 ");
     }

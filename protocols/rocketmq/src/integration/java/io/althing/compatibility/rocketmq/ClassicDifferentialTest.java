@@ -1,5 +1,6 @@
 package io.althing.compatibility.rocketmq;
 
+import io.althing.testkit.peer.NewerClients;
 import io.althing.compatibility.rocketmq.ClassicSteps.Step;
 import io.althing.platform.differential.Difference;
 import io.althing.platform.differential.Differential;
@@ -45,6 +46,7 @@ class ClassicDifferentialTest {
         try (var broker = RealBroker.start("rocketmq4", BROKER_SETTINGS, folder);
                 var member = new RocketMqCluster(1, false)) {
             List<String> ours = List.of(member.nameServers());
+            NewerClients.check("rocketmq", broker.port(broker.size() - 1));
             // The client has a few fixed timeouts of 3 s, which many clients that start in a cold JVM would exceed.
             compareAll(List.of(List.of()), broker.endpoints(), ours);
             Differential.inBatches(

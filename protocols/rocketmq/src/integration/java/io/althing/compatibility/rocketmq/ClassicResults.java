@@ -95,9 +95,7 @@ final class ClassicResults {
                         Introspector.decapitalize(method.getName().replaceFirst("get|is", "")), method.invoke(value));
             }
         }
-        if (fields.get("pullStatus") == PullStatus.OFFSET_ILLEGAL) {
-            fields.put("correctedOffset", fields.remove("nextBeginOffset"));
-        }
+        
         if (value instanceof MessageExt message) {
             var step = stepsByStartMillis.floorEntry(message.getBornTimestamp());
             fields.put("bornTimestamp", step == null ? "before the sequence" : "in step " + step.getValue());

@@ -140,6 +140,13 @@ final class ClassicSession implements AutoCloseable {
         return new MessageQueue(target.prefix + name, BROKER, target.queue);
     }
 
+    /// Returns the offset after the last message that the sequence has stored in a queue.
+    long end(MessageQueue queue) {
+        return stored.stream()
+                .filter(each -> each.getTopic().equals(queue.getTopic()) && each.getQueueId() == queue.getQueueId())
+                .count();
+    }
+
     /// Gives a new message its id, which results show as the number of the message.
     Message identify(Message message) {
         MessageClientIDSetter.setUniqID(message);
@@ -184,10 +191,7 @@ final class ClassicSession implements AutoCloseable {
             arrived.clear();
             for (Target target : EnumSet.range(Target.SINGLE, Target.DEAD_LETTERS)) {
                 MessageQueue queue = queue(target);
-                long known = stored.stream()
-                        .filter(each -> each.getTopic().equals(queue.getTopic()) && each.getQueueId() == target.queue)
-                        .count();
-                arrived.addAll(read(queue, known));
+                arrived.addAll(read(queue, end(queue)));
             }
             return stored.size() + arrived.size() >= expected;
         });

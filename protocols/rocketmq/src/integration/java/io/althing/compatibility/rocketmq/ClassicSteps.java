@@ -1,5 +1,11 @@
 package io.althing.compatibility.rocketmq;
 
+import org.apache.rocketmq.remoting.protocol.body.UnlockBatchRequestBody;
+import org.apache.rocketmq.remoting.protocol.body.LockBatchRequestBody;
+import java.util.ArrayList;
+import java.util.UUID;
+import io.althing.platform.differential.Grammar;
+import io.althing.platform.differential.Boundaries;
 import static io.althing.compatibility.rocketmq.ClassicSession.BROKER;
 import static io.althing.compatibility.rocketmq.ClassicSession.TIMEOUT_MILLIS;
 import static io.althing.platform.differential.Differential.pick;
@@ -44,6 +50,7 @@ import org.apache.rocketmq.remoting.protocol.header.UpdateConsumerOffsetRequestH
 @SuppressWarnings("deprecation") // Only the deprecated pull consumer returns whole results of pulls.
 final class ClassicSteps {
     private static final int STEPS = 30;
+    private static final Grammar FILTERS = Grammar.read(ClassicSteps.class, "/filters.txt");
 
     interface Action {
         Object apply(ClassicSession session) throws Exception;
@@ -67,9 +74,11 @@ final class ClassicSteps {
     }
 
     private final Random random;
+    private final Boundaries boundaries;
 
     private ClassicSteps(Random random) {
         this.random = random;
+        this.boundaries = new Boundaries(random);
     }
 
     static List<Step> generate(Random random) {
@@ -77,7 +86,9 @@ final class ClassicSteps {
     }
 
     private Step next() {
-        return switch (random.nextInt(26)) {
+        return switch (random.nextInt(29)) {
+            case 26, 27 -> sendToDeadLetters();
+            case 28 -> lock();
             case 0, 1, 2 -> send();
             case 3, 4, 5 -> batch();
             case 6 -> transaction();
@@ -104,9 +115,14 @@ final class ClassicSteps {
             properties.put(
                     pick(random, "BUYER_ID", "__SHARDINGKEY", "INSTANCE_ID", "a=b\n"), pick(random, "x", "y", ""));
         }
+        if (random.nextInt(5) == 0) {
+            // The limit of a tag in Althing is 128 characters.
+            properties.put(pick(random, "TAGS", "KEYS", "region", "other"), boundaries.text(127));
+        }
         properties.values().removeIf(Objects::isNull);
-        // The client compresses the longest body.
-        return new Draft(pick(random, 1, 2, 3, 100, 3_000), pick(random, 0, 0, 7, -1), properties);
+        // The client compresses a body from 4,096 bytes on, and each character has two.
+        return new Draft(
+                pick(random, 1, 2, 3, 100, 2_047, 2_048), pick(random, 0, 0, 7, boundaries.integer()), properties);
     }
 
     private Target ordinaryTarget() {
@@ -130,7 +146,7 @@ final class ClassicSteps {
         };
         Draft draft = draft();
         if (random.nextInt(3) == 0) {
-            draft.properties.put("DELAY", pick(random, "1", "1", "0", "-1"));
+            draft.properties.put("DELAY", pick(random, "1", "1", "0", "-1", "-2147483648"));
         }
         return new Step("send %s %s %s".formatted(mode, target, draft), session -> {
             Message message = draft.create(session, target);
@@ -222,11 +238,52 @@ final class ClassicSteps {
                 session -> session.expecting(1, session.producer.send(draft.create(session, Target.RETRIES))));
     }
 
+    /// Sends messages straight to the group's dead letters, as applications do with a message that
+    /// no retry can help. The topic exists after the first dead letter, or if an operator creates it.
+    private Step sendToDeadLetters() {
+        boolean isCreated = random.nextBoolean();
+        List<Draft> drafts = Stream.generate(this::draft).limit(random.nextInt(1, 3)).toList();
+        return new Step("sendToDeadLetters created=%s %s".formatted(isCreated, drafts), session -> {
+            if (isCreated) {
+                session.createTopic(session.queue(Target.DEAD_LETTERS).getTopic(), 1);
+            }
+            var messages = drafts.stream().map(each -> each.create(session, Target.DEAD_LETTERS)).toList();
+            return session.expecting(
+                    messages.size(),
+                    messages.size() == 1 ? session.producer.send(messages.getFirst()) : session.producer.send(messages));
+        });
+    }
+
+    /// A lock lasts a minute, and a slow sequence can take longer. So each step has its own group.
+    private Step lock() {
+        Target target = ordinaryTarget();
+        String owner = boundaries.sometimes("first", () -> boundaries.text(255).replace('\n', ' '));
+        String releaser = pick(random, owner, "second");
+        return new Step("lock %s owner=[%s] releaser=[%s]".formatted(target, owner, releaser), session -> {
+            var lock = new LockBatchRequestBody();
+            lock.setConsumerGroup(session.name + "-" + UUID.randomUUID());
+            lock.setMqSet(Set.of(session.queue(target)));
+            List<Object> results = new ArrayList<>();
+            for (String client : List.of(owner, "second", owner)) {
+                lock.setClientId(client);
+                results.add(session.api.lockBatchMQ(session.broker, lock, TIMEOUT_MILLIS));
+            }
+            var unlock = new UnlockBatchRequestBody();
+            unlock.setConsumerGroup(lock.getConsumerGroup());
+            unlock.setClientId(releaser);
+            unlock.setMqSet(lock.getMqSet());
+            session.api.unlockBatchMQ(session.broker, unlock, TIMEOUT_MILLIS, false);
+            lock.setClientId("third");
+            results.add(session.api.lockBatchMQ(session.broker, lock, TIMEOUT_MILLIS));
+            return results;
+        });
+    }
+
     private Step sendBack() {
         int age = pick(random, 0, 0, 1, 2, 5);
-        int level = pick(random, 1, 1, 1, 1, 1, -1, 0);
+        int level = pick(random, 1, 1, 1, 1, 1, -1, 0, Integer.MIN_VALUE);
         // At level 0 the broker chooses the delay, which is 30 s or more after the first retry.
-        int retriesMax = level == 0 ? random.nextInt(2) : pick(random, 0, 1, 2, 16);
+        int retriesMax = level == 0 ? random.nextInt(2) : pick(random, 0, 1, 2, 16, Integer.MAX_VALUE);
         return new Step("sendBack age=%d level=%d max=%d".formatted(age, level, retriesMax), session -> {
             session.api.consumerSendMessageBack(
                     session.broker, BROKER, session.stored(age), session.name, level, TIMEOUT_MILLIS, retriesMax);
@@ -331,53 +388,32 @@ final class ClassicSteps {
 
     private Step pull() {
         Target target = readTarget();
-        long offset = pick(random, 0, 0, 0, 0, 0, 1, 1, 2, 3, 6, 1_000);
-        int count = pick(random, 1, 2, 32, 32);
-        if (random.nextInt(30) == 0) {
-            String invalid = pick(random, "price >", "(price = 5");
-            return new Step(
-                    "pullInvalid " + invalid,
-                    session -> session.consumer.pull(
-                            session.queue(target), MessageSelector.bySql(invalid), offset, count));
-        }
-        var filter = random.nextBoolean()
-                ? MessageSelector.bySql(condition(2))
-                : MessageSelector.byTag(
-                        pick(random, "*", "", "paid", "paid||sent", " 已付 || ", "two words", "none", "paid || *"));
+        boolean isFromEnd = random.nextInt(5) == 0;
+        long offset = isFromEnd
+                ? random.nextInt(-1, 2)
+                : boundaries.sometimes(pick(random, 0L, 0L, 0L, 1L, 2L, 3L), () -> boundaries.number(6));
+        int count = boundaries.sometimes(pick(random, 1, 2, 32, 32), () -> boundaries.integer(32));
+        String rule = random.nextInt(30) == 0 ? "invalid" : pick(random, "condition", "tags");
+        String text = FILTERS.sentence(rule, random);
+        var filter = rule.equals("tags") ? MessageSelector.byTag(text) : MessageSelector.bySql(text);
         return new Step(
-                "pull%s %s offset=%d count=%d [%s]"
-                        .formatted(filter.getExpressionType(), target, offset, count, filter.getExpression()),
-                session -> session.consumer.pull(session.queue(target), filter, offset, count));
-    }
-
-    private String condition(int depth) {
-        String order = pick(random, " = ", " <> ", " < ", " <= ", " > ", " >= ");
-        String equality = pick(random, " = ", " <> ");
-        String not = pick(random, " ", " NOT ");
-        return switch (random.nextInt(depth == 0 ? 8 : 13)) {
-            case 0 -> "price" + order + pick(random, "5", "10", "-3", "7.5");
-            case 1 -> "weight" + order + pick(random, "1.5", "2.0");
-            case 2 -> "price" + not + "BETWEEN 5 AND 10";
-            case 3 -> "region" + equality + pick(random, "'EU'", "'eu'", "'it''s'");
-            case 4 -> pick(random, "region", "TAGS") + not + "IN ('EU', 'paid')";
-            case 5 ->
-                pick(random, "price", "TAGS", "KEYS", "UNIQ_KEY", "traceId", "RETRY_TOPIC") + " IS" + not + "NULL";
-            case 6 -> "urgent" + equality + pick(random, "TRUE", "false");
-            case 7 -> pick(random, "TAGS", "KEYS") + equality + pick(random, "'paid'", "'k1'");
-            case 8 -> "NOT (" + condition(depth - 1) + ")";
-            case 9 -> pick(random, "TRUE", "1 = 1");
-            default -> condition(depth - 1) + pick(random, " AND ", " or ") + condition(depth - 1);
-        };
+                "pull-%s %s offset=%d fromEnd=%s count=%d [%s]".formatted(rule, target, offset, isFromEnd, count, text),
+                session -> {
+                    MessageQueue queue = session.queue(target);
+                    long start = isFromEnd ? session.end(queue) : 0;
+                    return session.consumer.pull(queue, filter, start + offset, count);
+                });
     }
 
     private Step offsets() {
         Target target = readTarget();
-        return new Step("offsets " + target, session -> {
+        long past = Math.min(1, boundaries.number());
+        return new Step("offsets " + target + " past=" + past, session -> {
             MessageQueue queue = session.queue(target);
             return Map.of(
                     "first", session.consumer.minOffset(queue),
                     "end", session.consumer.maxOffset(queue),
-                    "inPast", session.consumer.searchOffset(queue, 1),
+                    "inPast", session.consumer.searchOffset(queue, past),
                     "inFuture", session.consumer.searchOffset(queue, 2 * System.currentTimeMillis()),
                     "firstTime", session.consumer.earliestMsgStoreTime(queue));
         });
@@ -385,7 +421,7 @@ final class ClassicSteps {
 
     private Step commit() {
         Target target = ordinaryTarget();
-        int behind = random.nextInt(3);
+        long behind = boundaries.sometimes((long) random.nextInt(3), () -> pick(random, -1L, (long) Integer.MIN_VALUE));
         return new Step("commit %s behind=%d".formatted(target, behind), session -> {
             MessageQueue queue = session.queue(target);
             var query = new QueryConsumerOffsetRequestHeader();
@@ -413,9 +449,11 @@ final class ClassicSteps {
             });
         }
         Target target = ordinaryTarget();
-        String key = pick(random, "k1", "k2", "k3");
-        return new Step("search %s %s".formatted(target, key), session -> {
-            var found = session.consumer.queryMessage(session.queue(target).getTopic(), key, 64, 0, Long.MAX_VALUE);
+        String key = boundaries.sometimes(pick(random, "k1", "k2", "k3"), () -> boundaries.text(127));
+        long from = boundaries.sometimes(0L, boundaries::number);
+        long to = boundaries.sometimes(Long.MAX_VALUE, boundaries::number);
+        return new Step("search %s [%s] from=%d to=%d".formatted(target, key, from, to), session -> {
+            var found = session.consumer.queryMessage(session.queue(target).getTopic(), key, 64, from, to);
             // The client joins the responses of all brokers as they arrive, so the order has no meaning.
             found.getMessageList()
                     .sort(Comparator.comparing(MessageExt::getQueueId).thenComparing(MessageExt::getQueueOffset));

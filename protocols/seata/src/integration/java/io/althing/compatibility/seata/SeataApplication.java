@@ -35,6 +35,8 @@ final class SeataApplication implements AutoCloseable {
     enum Action {
         BEGIN,
         EXPIRE,
+        /// Sends a request for an id that no coordinator has issued.
+        STRANGER,
         REGISTER,
         REPORT,
         LOCKABLE,
@@ -48,7 +50,10 @@ final class SeataApplication implements AutoCloseable {
     /// @param slot selects one of the application's transactions
     /// @param data the application data. With `failing`, commits fail; with `stuck`, rollbacks do.
     record Call(
-            Action action, int slot, BranchType type, int database, String rows, String data, BranchStatus report) {}
+            Action action, int slot, BranchType type, int database, String rows, String data, BranchStatus report, Begin begin, String strangeId) {}
+
+    /// @param timeoutMillis is at least a minute, or at most 1 ms for [Action#EXPIRE]
+    record Begin(String name, int timeoutMillis) {}
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -96,9 +101,15 @@ final class SeataApplication implements AutoCloseable {
         String xid = slots.getOrDefault(call.slot, "127.0.0.1:8091:1");
         return fields(
                 switch (call.action) {
-                    case BEGIN -> begin(call.slot, 600_000);
+                    case BEGIN -> begin(call.slot, call.begin);
+                    case STRANGER ->
+                        switch (call.slot) {
+                            case 0 -> global(new GlobalStatusRequest(), call.strangeId);
+                            case 1 -> global(new GlobalRollbackRequest(), call.strangeId);
+                            default -> register(call.strangeId, call);
+                        };
                     case EXPIRE -> {
-                        var begun = begin(call.slot, 1);
+                        var begun = begin(call.slot, call.begin);
                         Polling.await("the transaction has timed out", () -> isOver(begun.getXid()));
                         yield begun;
                     }
@@ -134,10 +145,10 @@ final class SeataApplication implements AutoCloseable {
         return rolledBack.contains(report.getXid()) ? registeredData.get(report.getBranchId()) : null;
     }
 
-    private GlobalBeginResponse begin(int slot, int timeoutMillis) {
+    private GlobalBeginResponse begin(int slot, Begin begin) {
         var request = new GlobalBeginRequest();
-        request.setTransactionName("order");
-        request.setTimeout(timeoutMillis);
+        request.setTransactionName(begin.name);
+        request.setTimeout(begin.timeoutMillis);
         var response = (GlobalBeginResponse) manager.call(request);
         transactions.add(response.getXid());
         slots.put(slot, response.getXid());

@@ -1,5 +1,9 @@
 package io.althing.compatibility.seata;
 
+import io.althing.compatibility.seata.SeataApplication.Begin;
+import io.althing.testkit.peer.NewerClients;
+import io.althing.platform.differential.Grammar;
+import io.althing.platform.differential.Boundaries;
 import static io.althing.platform.differential.Differential.pick;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -35,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(1_200)
 class SeataDifferentialTest {
     private static final int CONCURRENT_CASES = 20;
+    private static final Grammar GRAMMAR = Grammar.read(SeataDifferentialTest.class, "grammar.txt");
 
     @AutoClose
     private static PeerServers seata;
@@ -52,6 +57,11 @@ class SeataDifferentialTest {
         cluster = TestCluster.inJvm(1).withProtocols("seata").startAll();
         originalPort = running == null ? seata.port(0) : running;
         ourPort = cluster.protocolPort(0, "seata");
+    }
+
+    @Test
+    void seataTreatsNewerClientsAsRecorded() throws IOException {
+        NewerClients.check("seata", originalPort);
     }
 
     @Test
@@ -98,8 +108,10 @@ class SeataDifferentialTest {
             if (!isOpen[slot] && random.nextInt(3) > 0) {
                 action = random.nextInt(15) == 0 ? Action.EXPIRE : Action.BEGIN;
             }
-            isOpen[slot] =
-                    action == Action.BEGIN || (isOpen[slot] && action != Action.COMMIT && action != Action.ROLLBACK);
+            if (random.nextInt(20) == 0) {
+                action = Action.STRANGER;
+            }
+            isOpen[slot] = action == Action.BEGIN || (isOpen[slot] && action != Action.COMMIT && action != Action.ROLLBACK);
             calls.add(new Call(
                     action,
                     slot,
@@ -107,7 +119,7 @@ class SeataDifferentialTest {
                     pick(random, 0, 0, 1),
                     // Without auto-commit, Seata 2.0.0 keeps the locks on the rows that follow a conflicting
                     // one, although it refuses the branch. So the row that can conflict alone comes last.
-                    pick(random, "a:1", "a:2,3", "b:1;a:1", "b:1_x,2:3", "A:1", "b:中,中", ""),
+                    GRAMMAR.sentence("locks", random),
                     isStuck
                             ? "{\"stuck\":1,\"autoCommit\":" + random.nextBoolean() + "}"
                             : pick(random, null, "{\"autoCommit\":false}", "{\"text\":\"中\"}", trouble),
@@ -116,10 +128,19 @@ class SeataDifferentialTest {
                             : pick(
                                     random,
                                     BranchStatus.PhaseOne_Done,
-                                    BranchStatus.PhaseOne_Failed,
-                                    BranchStatus.Registered)));
+                                    BranchStatus.PhaseOne_Failed, BranchStatus.Registered, BranchStatus.PhaseOne_Timeout, BranchStatus.Unknown),
+                    begin(random, action),
+                    GRAMMAR.sentence("strange-id", random)));
         }
         return calls;
+    }
+
+    private static Begin begin(Random random, Action action) {
+        var boundaries = new Boundaries(random);
+        int boundary = boundaries.integer();
+        return new Begin(
+                boundaries.sometimes("order", () -> boundaries.text(128)),
+                action == Action.EXPIRE ? Math.min(1, boundary) : Math.max(600_000, boundary));
     }
 
     private static List<Difference> compare(List<Call> calls) {

@@ -7,10 +7,10 @@ import io.althing.store.data.Limit;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// The conditions of a search for the files of a tenant. An empty condition matches all files.
+/// The conditions of a search for the files of a tenant. A blank condition matches all files.
 ///
-/// @param isBlurred whether `*` in `tenant`, `group` and `dataId` is a wildcard for any text
-/// @param content text that the file must contain; `*` is a wildcard for any text
+/// @param isBlurred whether `*` in `tenant`, `group`, `dataId` and `content` matches any text
+/// @param content the whole text of the file, so `*word*` finds a word in it
 /// @param types the accepted file types, such as `yaml`
 /// @param ids the accepted numeric ids, as [ConfigCatalog#id] returns them
 public record FileFilter(
@@ -38,23 +38,23 @@ public record FileFilter(
                 ? matches(tenant, NacosConfigs.tenant(id))
                 : id.environment().equals(NacosConfigs.environment(tenant));
         return isInTenant
-                && matchesName(group, id.application())
-                && matchesName(dataId, id.name())
+                && meets(group, id.application())
+                && meets(dataId, id.name())
                 && (ids.isEmpty() || ids.contains(ConfigCatalog.id(id)));
     }
 
     boolean needsFile() {
-        return !app.isEmpty() || !content.isEmpty() || !types.isEmpty();
+        return !app.isEmpty() || !content.isBlank() || !types.isEmpty();
     }
 
     boolean matches(NamespaceFile file) {
         return (app.isEmpty() || app.equals(file.labels().get(Publication.APP)))
                 && (types.isEmpty() || types.contains(NacosConfigFile.type(file)))
-                && matches("*" + content + "*", file.text());
+                && meets(content, file.text());
     }
 
-    private boolean matchesName(String pattern, String name) {
-        return pattern.isEmpty() || (isBlurred ? matches(pattern, name) : pattern.equals(name));
+    private boolean meets(String pattern, String text) {
+        return pattern.isBlank() || (isBlurred ? matches(pattern, text) : pattern.equals(text));
     }
 
     private static boolean matches(String pattern, String text) {
