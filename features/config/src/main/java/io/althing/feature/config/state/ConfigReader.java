@@ -1,5 +1,6 @@
 package io.althing.feature.config.state;
 
+import io.althing.store.cluster.FeatureLevel;
 import static io.althing.feature.config.state.ConfigTables.CURRENT;
 import static io.althing.feature.config.state.ConfigTables.DATA_KEYS;
 import static io.althing.feature.config.state.ConfigTables.DRAFTS;
@@ -148,10 +149,12 @@ public final class ConfigReader {
     @Nullable
     Release canaryRelease(NamespaceId namespace, Canary canary, long current) {
         var release = existing(namespace, canary.release());
-        if (canary.base() == current || canary.base() == 0 || current == 0) {
+        // Below feature level 3, a canary from before the first release hides all later releases.
+        boolean hides = canary.base() == 0 && keys.featureLevel() < FeatureLevel.THIRD;
+        if (canary.base() == current || hides || current == 0) {
             return release;
         }
-        var base = existing(namespace, canary.base()).file();
+        var base = canary.base() == 0 ? release.file().withText("") : existing(namespace, canary.base()).file();
         var main = existing(namespace, current).file();
         boolean hasItems = release.file().format() == FileFormat.PROPERTIES
                 && base.format() == FileFormat.PROPERTIES

@@ -1,5 +1,7 @@
 package io.althing.feature.config.state;
 
+import io.althing.store.command.Command;
+import io.althing.store.cluster.FeatureLevel;
 import static io.althing.feature.config.state.ConfigFixture.ORDERS;
 import static io.althing.feature.config.state.ConfigFixture.canary;
 import static io.althing.feature.config.state.ConfigFixture.client;
@@ -44,6 +46,18 @@ class CanariesTest {
         assertThat(after.version()).isNotEqualTo(before.version());
         config.done(new ConfigOperation.EndCanary(ORDERS, "canary", true));
         assertThat(config.text(ORDERS)).isEqualTo("# limits\na=2\nb=9\n");
+    }
+
+    @Test
+    void theFirstReleaseReachesAnOlderCanaryAndSurvivesItsPromotion() {
+        config.done(canary(ORDERS, "a=2\n", ip(TESTER), 0, 0));
+        config.done(publish(ORDERS, "a=1\nb=1\n"));
+        assertThat(config.text(ORDERS, client("one", TESTER))).as("below level 3").isEqualTo("a=2\n");
+
+        config.apply(new Command.RaiseFeatureLevel(FeatureLevel.THIRD));
+        assertThat(config.text(ORDERS, client("one", TESTER))).isEqualTo("a=2\nb=1\n");
+        config.done(new ConfigOperation.EndCanary(ORDERS, "canary", true));
+        assertThat(config.text(ORDERS)).isEqualTo("a=2\nb=1\n");
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.althing.protocol.apollo.client;
 
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestException;
 import com.ctrip.framework.apollo.core.dto.ApolloConfig;
 import com.ctrip.framework.apollo.core.dto.ApolloNotificationMessages;
 import io.althing.feature.config.service.ConfigAccess;
@@ -85,8 +87,16 @@ public record ConfigRoutes(
     /// Returns the newest revision that the client has learned from a notification, or 0 if it
     /// sends none.
     private static long knownRevision(ApolloRequest request) {
-        ApolloNotificationMessages messages =
-                ApolloRequest.parse(request.parameter("messages"), ApolloNotificationMessages.class);
+        ApolloNotificationMessages messages;
+        try {
+            messages = ApolloRequest.parse(request.parameter("messages"), ApolloNotificationMessages.class);
+        } catch (RequestException e) {
+            if (e.kind() != ErrorKind.INVALID_ARGUMENT) {
+                throw e;
+            }
+            // Apollo ignores a hint that it cannot read, so that the client still gets its configuration.
+            return 0;
+        }
         return messages == null || messages.getDetails() == null
                 ? 0
                 : messages.getDetails().values().stream()

@@ -75,7 +75,7 @@ record ItemRoutes(OpenApi api, DraftEditor drafts) {
         if (value.isEmpty()) {
             return other;
         }
-        if (!value.matches("\\d{1,9}")) {
+        if (!value.matches("\\d{1,10}") || Long.parseLong(value) > Integer.MAX_VALUE) {
             throw ApolloRequest.invalid(name + " must be a number, not \"" + value + "\"");
         }
         return Integer.parseInt(value);
