@@ -1,5 +1,11 @@
 package io.althing.compatibility.apollo;
 
+import java.util.function.Supplier;
+import java.util.Map;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import java.net.URLEncoder;
+import io.althing.compatibility.HttpResults;
+import io.althing.platform.differential.Boundaries;
 import static io.althing.platform.differential.Differential.pick;
 
 import io.althing.compatibility.CallSequences.Step;
@@ -71,6 +77,41 @@ record ApolloCalls(Random random) {
         var rollbacks = Stream.generate(() ->
                 List.of(open("rollBack", "ROLLBACK", pick(random, main, other), ""), NOTIFICATIONS, clientRead(name)));
         return Stream.concat(changes, rollbacks.limit(2)).toList();
+    }
+
+    /// Returns writes and reads that each have a boundary value in one field.
+    List<List<Step>> boundaries() {
+        var boundaries = new Boundaries(random);
+        String path = namespace("$CASE", "default", "application");
+        Step release = open("release", "POST", path + "/releases", RELEASE);
+        Step read = new Step("configs", true, "CLIENT", "/configs/$CASE/default/application?ip=10.0.0.1", "");
+        Supplier<List<Step>> draw = () -> switch (random.nextInt(6)) {
+            case 0, 1 -> {
+                var item = Map.of("key", "k" + random.nextInt(1_000_000), "value", "v", "comment", "why");
+                yield List.of(bounded("createItem", path + "/items", item, 128, 256, 20_000), release, read);
+            }
+            case 2 -> {
+                var fields = Map.of("releaseTitle", "title", "releaseComment", "why", "releasedBy", "apollo");
+                yield List.of(bounded("release", path + "/releases", fields, 64, 256));
+            }
+            case 3 -> List.of(bounded("createCluster", "/envs/DEV/apps/$CASE/clusters", Map.of("appId", "$CASE", "name", "north"), 32));
+            case 4 -> {
+                String query = pick(random, "?size=10&page=", "?page=0&size=") + boundaries.integer();
+                yield List.of(open("items", "GET", path + "/items" + query, ""));
+            }
+            default -> {
+                String query = "&" + pick(random, "label", "dataCenter", "messages", "future") + "="
+                        + URLEncoder.encode(boundaries.text(), UTF_8);
+                yield List.of(release, new Step("configs", true, "CLIENT", read.target() + query, ""));
+            }
+        };
+        return Stream.generate(draw).limit(8).toList();
+    }
+
+    private Step bounded(String name, String path, Map<String, String> usual, int... limits) {
+        var fields = new Boundaries(random).inOneField(usual, field -> !field.matches("appId|releasedBy"), limits);
+        fields.putAll(Map.of("dataChangeCreatedBy", "apollo", "dataChangeLastModifiedBy", "apollo"));
+        return new Step(name, false, "POST", path, HttpResults.json(fields));
     }
 
     private List<Step> writes(String path, String name) {

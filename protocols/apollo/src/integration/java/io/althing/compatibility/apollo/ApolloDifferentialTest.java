@@ -1,5 +1,8 @@
 package io.althing.compatibility.apollo;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
+import java.net.URI;
+import io.althing.testkit.peer.NewerClients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -32,12 +35,16 @@ class ApolloDifferentialTest {
             List<String> addresses = running == null ? apollo.endpoints() : List.of(running.split(","));
             String portal = "http://" + addresses.getLast();
             String ours = "http://127.0.0.1:" + cluster.protocolPort(0, "apollo") + "/dev";
-            new CallSequences(
+            NewerClients.check("apollo", URI.create("http://" + addresses.getFirst()).getPort());
+            var sequences = new CallSequences(
                             getClass(),
                             name -> new ApolloWireClient(
                                     name, "http://" + addresses.getFirst(), portal, token(portal, name)),
                             name -> new ApolloWireClient(name, ours, ours, ""))
-                    .check(48, random -> new ApolloCalls(random).sequence());
+                    ;
+            assertAll(
+                    () -> sequences.check(48, random -> new ApolloCalls(random).sequence()),
+                    () -> sequences.check(12, random -> random.nextBoolean() ? new ApolloCalls(random).sequence() : new ApolloCalls(random).boundaries()));
         }
     }
 

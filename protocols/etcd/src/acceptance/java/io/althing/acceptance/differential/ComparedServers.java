@@ -85,6 +85,10 @@ final class ComparedServers implements AutoCloseable {
         return referenceEtcd;
     }
 
+    int etcdPort() {
+        return etcdProcess.clientPort();
+    }
+
     ComparedServer etcd() {
         return etcd;
     }

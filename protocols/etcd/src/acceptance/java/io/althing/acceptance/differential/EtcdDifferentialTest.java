@@ -1,5 +1,6 @@
 package io.althing.acceptance.differential;
 
+import io.althing.testkit.peer.NewerClients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -44,6 +45,7 @@ class EtcdDifferentialTest {
     void everyResponseIsTheSame(ReferenceEtcd referenceEtcd, long seed) throws IOException {
         RandomRequests requests = new RandomRequests(new Random(seed));
         try (ComparedServers comparedServers = ComparedServers.start(root, referenceEtcd)) {
+            NewerClients.check("etcd", comparedServers.etcdPort());
             Queue<Event> etcdEvents = watch(comparedServers.etcd().channel());
             Queue<Event> althingEvents = watch(comparedServers.althing().channel());
             for (int i = 0; i < ComparedServers.OPERATIONS; i++) {

@@ -1,5 +1,8 @@
 package io.althing.acceptance.differential;
 
+import com.google.protobuf.UnknownFieldSet;
+import java.util.Set;
+import io.althing.platform.differential.Boundaries;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.althing.acceptance.Requests;
@@ -31,6 +34,12 @@ final class RandomRequests {
     };
     private static final int LEASES = 5;
 
+    /// The default of etcd's `--max-txn-ops`.
+    private static final int OPERATIONS_MAX = 128;
+
+    /// The fields whose boundaries [#range] draws itself. etcd 3.4 crashes on an unknown way to sort.
+    private static final Set<String> SORTING = Set.of("sort_order", "sort_target", "limit");
+
     private final Random random;
     private final boolean isOrdered;
     private ByteString lastKey = ByteString.EMPTY;
@@ -52,6 +61,17 @@ final class RandomRequests {
     }
 
     Message next() {
+        Message usual = usual();
+        // LeaseRequests draws the boundaries of leases, because it must keep them from expiring.
+        boolean isFixed = isOrdered || usual instanceof LeaseGrantRequest;
+        var boundaries = new Boundaries(random);
+        return isFixed
+                ? usual
+                : boundaries.sometimes(
+                        usual, () -> boundaries.inOneField(usual, name -> !SORTING.contains(name), OPERATIONS_MAX));
+    }
+
+    private Message usual() {
         int kind = random.nextInt(100);
         if (kind < 30) {
             return put().build();
@@ -147,7 +167,7 @@ final class RandomRequests {
         if (rarely()) {
             range.setSortTargetValue(1 + random.nextInt(4));
         } else if (random.nextInt(3) == 0) {
-            range.setLimit(random.nextInt(5));
+            range.setLimit(random.nextBoolean() ? random.nextInt(5) : new Boundaries(random).number());
         }
         if (random.nextInt(4) == 0) {
             range.setRevision(Math.max(isInTransaction ? 0 : -1, revision - random.nextInt(20) + 2));
@@ -198,7 +218,13 @@ final class RandomRequests {
             compare.setRangeEnd(end());
         }
         int number = random.nextInt(4);
-        switch (random.nextInt(4)) {
+        switch (random.nextInt(5)) {
+            // The classes of our client lack the target LEASE, and its field 8.
+            case 4 ->
+                compare.setTargetValue(4)
+                        .setUnknownFields(UnknownFieldSet.newBuilder()
+                                .addField(8, UnknownFieldSet.Field.newBuilder().addVarint(number).build())
+                                .build());
             case 0 -> compare.setTarget(Compare.CompareTarget.VERSION).setVersion(number);
             case 1 -> compare.setTarget(Compare.CompareTarget.CREATE).setCreateRevision(number * revision / 3);
             case 2 -> compare.setTarget(Compare.CompareTarget.MOD).setModRevision(number * revision / 3);

@@ -1,5 +1,9 @@
 package io.althing.compatibility.nacos;
 
+import java.util.function.Predicate;
+import java.util.Set;
+import io.althing.platform.differential.Grammar;
+import io.althing.platform.differential.Boundaries;
 import static io.althing.platform.differential.Differential.pick;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -22,10 +26,58 @@ import java.util.stream.Stream;
 ///
 /// @param openPorts three ports on loopback that accept the probes of persistent instances
 record NacosCalls(Random random, List<Integer> openPorts) {
+    private static final Grammar GRAMMAR = Grammar.read(NacosCalls.class, "grammar.txt");
+
+    /// The fields that separate a case from the others, or keep its instances unchanged.
+    private static final Set<String> FIXED = Set.of("tenant", "ephemeral", "healthy", "metadata");
+
     private static final String[] TEXTS = {"a=1", "a=2\nb=中文 +%&", " x: y\r\n", "{\"a\": 1}"};
 
     List<List<Step>> configuration() {
         return Stream.generate(this::fileCalls).limit(20).toList();
+    }
+
+    /// Returns searches with patterns, after the publications of the files that they search.
+    List<List<Step>> searches() {
+        var files = Stream.of("app.yaml", "app-dev.yaml", "app_dev.yaml", "db.properties")
+                .map(name -> with(Map.of(), "dataId", name, "groupName", "orders", "namespaceId", "$CASE"))
+                .map(file -> http("publishThird", "POST", "/v3/admin/cs/config", with(file, "content", "of=" + file.get("dataId"))))
+                .toList();
+        var searches = Stream.generate(() -> {
+            var query = with(Map.of(), "namespaceId", "$CASE", "pageNo", 1, "pageSize", 10, "dataId", "", "groupName", "");
+            query.put("search", pick(random, "blur", "blur", "accurate"));
+            String field = pick(random, "dataId", "dataId", "groupName", "configDetail", "pageNo", "pageSize");
+            query.put(field, field.startsWith("page") ? new Boundaries(random).integer(4) : GRAMMAR.sentence("pattern", random));
+            return List.of(http("search-" + field, "GET", "/v3/admin/cs/config/list", query));
+        });
+        return Stream.concat(Stream.of(files), searches.limit(6)).toList();
+    }
+
+    /// Returns one write with a boundary value in one field, and a read of its effect.
+    List<List<Step>> boundary() {
+        var boundaries = new Boundaries(random);
+        Predicate<String> mayChange = name -> !FIXED.contains(name) && !name.startsWith("preserved.");
+        boolean isOverHttp = random.nextBoolean();
+        if (random.nextInt(30) == 0) {
+            return List.of(List.of(grpc("Future", true, Map.of()), grpc("HealthCheck", true, Map.of("future", 1))));
+        }
+        if (random.nextBoolean()) {
+            var usual = with(Map.of(), "dataId", "app", "group", "orders", "tenant", "$CASE", "content", "a=1");
+            var file = boundaries.inOneField(usual, mayChange, 128, 255);
+            return List.of(List.of(
+                    isOverHttp ? http("publishFirst", "POST", "/v1/cs/configs", file) : grpc("ConfigPublish", false, file),
+                    grpc("ConfigQuery", true, with(file, "content", null))));
+        }
+        var service = with(Map.of(), "namespace", "$CASE", "groupName", "orders", "serviceName", "web");
+        var usual = with(instance(isOverHttp ? "beating" : "connected"), "enabled", true, "healthy", true);
+        var all = boundaries.inOneField(with(usual, "groupName", "orders", "serviceName", "web"), mayChange, 64, 512, 10_000, 65_535);
+        service = with(service, "groupName", all.get("groupName"), "serviceName", all.get("serviceName"));
+        var instance = with(all, "groupName", null, "serviceName", null);
+        return List.of(List.of(
+                isOverHttp
+                        ? anyVersion("register", "POST", "/ns/instance", with(all, "namespaceId", "$CASE"))
+                        : grpc("Instance", false, with(service, "type", "registerInstance", "instance", instance)),
+                grpc("ServiceQuery", true, with(service, "cluster", ""))));
     }
 
     List<List<Step>> naming() {

@@ -1,5 +1,6 @@
 package io.althing.compatibility.nacos;
 
+import io.althing.testkit.peer.NewerClients;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.althing.compatibility.CallSequences;
@@ -116,20 +117,35 @@ class NacosDifferentialTest {
         }
     }
 
-    private void compare(Function<String, Client> original, Function<NacosCalls, List<List<Step>>> calls) {
+    private void compare(int cases, Function<String, Client> original, Function<NacosCalls, List<List<Step>>> calls) {
         List<Integer> openPorts = List.of(nacosPort, cluster.protocolPort(0, "nacos"), cluster.clientPort(0));
         new CallSequences(getClass(), original, NacosDifferentialTest::ours)
-                .check(96, random -> calls.apply(new NacosCalls(random, openPorts)));
+                .check(cases, random -> calls.apply(new NacosCalls(random, openPorts)));
     }
 
     @Test
     void callsForConfigurationAgree() {
-        compare(tenant -> new SerialWriter(original(tenant)), NacosCalls::configuration);
+        compare(96, tenant -> new SerialWriter(original(tenant)), NacosCalls::configuration);
+    }
+
+    @Test
+    void callsWithPatternsAgree() {
+        compare(48, tenant -> new SerialWriter(original(tenant)), NacosCalls::searches);
+    }
+
+    @Test
+    void callsWithBoundariesAgree() {
+        compare(48, tenant -> new SerialWriter(original(tenant)), NacosCalls::boundary);
+    }
+
+    @Test
+    void nacosTreatsNewerClientsAsRecorded() throws IOException {
+        NewerClients.check("nacos", nacosPort);
     }
 
     @Test
     void callsForServicesAgree() {
-        compare(NacosDifferentialTest::original, NacosCalls::naming);
+        compare(96, NacosDifferentialTest::original, NacosCalls::naming);
     }
 
     @ParameterizedTest

@@ -45,7 +45,7 @@ final class NacosWireClient implements CallSequences.Client, StreamObserver<Payl
                 "ConnectionSetupRequest",
                 Map.of(
                         "clientVersion",
-                        "Nacos-Java-Client:v2.5.1",
+                        "Nacos-Java-Client:v9.9.9",
                         "tenant",
                         tenant,
                         "labels",
@@ -103,10 +103,11 @@ final class NacosWireClient implements CallSequences.Client, StreamObserver<Payl
                         "true");
         };
         return HttpResults.normalise(result, (name, value) -> switch (name) {
+            case "id", "createTime", "modifyTime" -> "set";
             case "lastModified", "last-modified", "lastRefTime", "requestId" -> value.equals(0) ? value : "set";
             case "address" -> value.toString().replace(":" + httpPort, ":PORT");
             case "port" -> step.name().equals("nodes") && value.equals(httpPort) ? "PORT" : value;
-            default -> value instanceof List<?> list ? HttpResults.sorted(list, "port", "clusterName", "name") : value;
+            default -> value instanceof List<?> list ? HttpResults.sorted(list, "port", "clusterName", "name", "dataId") : value;
         });
     }
 

@@ -1,5 +1,6 @@
 package io.althing.compatibility.differential;
 
+import org.apache.zookeeper.KeeperException;
 import io.althing.compatibility.differential.PlainSession.Event;
 import io.althing.compatibility.differential.PlainSession.Response;
 import java.io.EOFException;
@@ -63,7 +64,7 @@ final class ObservedServer implements AutoCloseable {
             out.add("error " + response.error());
             if (response.error() == 0) {
                 new ResponseText(out, this::sessionName).add(type, response.body());
-            } else if (type == OpCode.auth || type == OpCode.check) {
+            } else if (type == OpCode.auth || response.error() == KeeperException.Code.UNIMPLEMENTED.intValue()) {
                 client.awaitEnd();
             }
         } catch (EOFException | SocketTimeoutException e) {

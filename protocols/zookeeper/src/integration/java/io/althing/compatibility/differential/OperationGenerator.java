@@ -1,5 +1,8 @@
 package io.althing.compatibility.differential;
 
+import org.apache.zookeeper.CreateMode;
+import io.althing.platform.differential.Grammar;
+import io.althing.platform.differential.Boundaries;
 import java.nio.charset.StandardCharsets;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
@@ -49,11 +52,20 @@ final class OperationGenerator {
     private static final String[] USERS = {"ann:one", "bob:two"};
     private static final long HOUR_MILLIS = 3_600_000;
 
+    private static final Grammar GRAMMAR = Grammar.read(OperationGenerator.class, "grammar.txt");
+
+    /// The characters on both sides of each border between those that a path may and may not have.
+    private static final String[] BORDER_CHARACTERS = {
+        "\u001f", " ", "~", "\u007f", "\u009f", "\u00a0", "\ud7ff", "😀", "\ue000", "\uf900", "\uffef", "\ufff0"
+    };
+
     private final Random random;
+    private final Boundaries boundaries;
     private final int clients;
 
     OperationGenerator(Random random, int clients) {
         this.random = random;
+        this.boundaries = new Boundaries(random);
         this.clients = clients;
     }
 
@@ -77,12 +89,12 @@ final class OperationGenerator {
         String path = path();
         byte[] data = data();
         List<ACL> acl = acl();
-        int flags = random.nextInt(20) == 0 ? pick(-1, 4, 5, 6, 7) : random.nextInt(4);
+        int flags = random.nextInt(20) == 0 ? boundaries.integer(4, 6) : random.nextInt(4);
         int kind = random.nextInt(10);
         if (kind == 0) {
             int mode = pick(5, 6, 6, 0);
             // ZooKeeper's server cannot apply another mode with a negative time to live.
-            long ttl = mode == 0 ? HOUR_MILLIS : pick(HOUR_MILLIS, HOUR_MILLIS, HOUR_MILLIS, 0L, -5L, 1L << 40);
+            long ttl = mode == 0 ? HOUR_MILLIS : pick(HOUR_MILLIS, boundaries.number((1L << 40) - 1));
             return operation(
                     OpCode.createTTL,
                     "createTTL " + path + " flags " + mode + " ttl " + ttl + text(acl),
@@ -135,7 +147,13 @@ final class OperationGenerator {
             String path = path();
             int version = version();
             byte[] data = data();
-            switch (random.nextInt(6)) {
+            switch (random.nextInt(7)) {
+                case 6 -> {
+                    var mode = pick(CreateMode.PERSISTENT_WITH_TTL, CreateMode.PERSISTENT_SEQUENTIAL_WITH_TTL);
+                    long ttl = pick(HOUR_MILLIS, boundaries.number((1L << 40) - 1));
+                    text.append(" | create %s %s ttl %d".formatted(path, mode, ttl));
+                    parts.add(root -> Op.create(root + path, data, ZooDefs.Ids.OPEN_ACL_UNSAFE, mode, ttl));
+                }
                 case 0, 1, 2 -> {
                     int flags = random.nextInt(5);
                     List<ACL> acl = acl();
@@ -196,7 +214,11 @@ final class OperationGenerator {
     }
 
     private Operation rareRead(String path) {
-        return switch (random.nextInt(6)) {
+        return switch (random.nextInt(7)) {
+            case 6 -> {
+                int type = pick(Integer.MIN_VALUE, -12, 10, 23, 99, 108, Integer.MAX_VALUE);
+                yield operation(type, "unknown " + type, _ -> new EmptyRecord());
+            }
             case 4 -> operation(OpCode.check, "check " + path, root -> new CheckVersionRequest(root + path, 0));
             case 0 -> operation(OpCode.sync, "sync " + path, root -> new SyncRequest(root + path));
             case 1 ->
@@ -220,13 +242,13 @@ final class OperationGenerator {
     private Operation watchOrSession(int kind) {
         String path = path();
         if (kind < 90) {
-            int mode = random.nextInt(15) == 0 ? pick(-1, 2) : random.nextInt(2);
+            int mode = random.nextInt(8) == 0 ? boundaries.integer(1) : random.nextInt(2);
             return operation(
                     OpCode.addWatch,
                     "addWatch " + path + " mode " + mode,
                     root -> new AddWatchRequest(root + path, mode));
         } else if (kind < 93) {
-            int type = random.nextInt(15) == 0 ? pick(0, 6) : 1 + random.nextInt(5);
+            int type = random.nextInt(8) == 0 ? boundaries.integer(5) : 1 + random.nextInt(5);
             return random.nextBoolean()
                     ? operation(
                             OpCode.removeWatches,
@@ -237,7 +259,7 @@ final class OperationGenerator {
                             "checkWatches " + path + " type " + type,
                             root -> new CheckWatchesRequest(root + path, type));
         } else if (kind < 96) {
-            String user = pick(USERS);
+            String user = boundaries.sometimes(pick(USERS), () -> GRAMMAR.sentence("login", random));
             String scheme = random.nextInt(10) == 0 ? pick("ip", "unknown") : "digest";
             return operation(
                     OpCode.auth, "addAuth " + scheme + " " + user, _ -> new AuthPacket(0, scheme, bytes(user)));
@@ -268,6 +290,9 @@ final class OperationGenerator {
         if (random.nextInt(40) == 0) {
             return pick(MALFORMED);
         }
+        if (random.nextInt(20) == 0) {
+            return pick("", "/a") + "/" + pick(boundaries.text(255), pick(BORDER_CHARACTERS), pick("...", ".a", "a."));
+        }
         StringBuilder path = new StringBuilder();
         int depth = 1 + random.nextInt(3);
         for (int i = 0; i < depth; i++) {
@@ -277,14 +302,14 @@ final class OperationGenerator {
     }
 
     private int version() {
-        return random.nextInt(3) > 0 ? -1 : random.nextInt(3);
+        return random.nextInt(3) > 0 ? -1 : boundaries.sometimes(random.nextInt(3), () -> boundaries.integer(-1));
     }
 
     private byte[] data() {
         return switch (random.nextInt(4)) {
             case 0 -> null;
             case 1 -> new byte[0];
-            default -> bytes("data " + random.nextInt(100));
+            default -> bytes(boundaries.sometimes("data " + random.nextInt(100), () -> boundaries.text(4_096)));
         };
     }
 
@@ -292,10 +317,14 @@ final class OperationGenerator {
         if (random.nextInt(6) > 0) {
             return ZooDefs.Ids.OPEN_ACL_UNSAFE;
         }
-        int permissions = random.nextInt(3) > 0 ? Perms.ALL : random.nextInt(Perms.ALL + 1);
+        int permissions = random.nextInt(3) > 0 ? Perms.ALL : pick(random.nextInt(Perms.ALL + 1), boundaries.integer(Perms.ALL));
         ACL user = new ACL(permissions, new Id("digest", digest(pick(USERS))));
         ACL everyone = new ACL(permissions, ZooDefs.Ids.ANYONE_ID_UNSAFE);
-        return switch (random.nextInt(10)) {
+        return switch (random.nextInt(14)) {
+            case 10, 11, 12, 13 -> {
+                String[] id = GRAMMAR.sentence("identity", random).split(":", 2);
+                yield List.of(new ACL(permissions, new Id(id[0], id[1])));
+            }
             case 0 -> List.of();
             case 1 -> List.of(user, everyone, user);
             case 2 -> List.of(new ACL(permissions, new Id("ip", pick("127.0.0.1", "10.0.0.0/8", "127.0.0.0/8", "x"))));

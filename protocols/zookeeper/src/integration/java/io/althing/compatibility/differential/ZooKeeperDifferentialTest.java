@@ -1,5 +1,6 @@
 package io.althing.compatibility.differential;
 
+import io.althing.testkit.peer.NewerClients;
 import io.althing.compatibility.Ensemble;
 import io.althing.compatibility.OriginalServer;
 import io.althing.platform.differential.Differential;
@@ -41,6 +42,7 @@ class ZooKeeperDifferentialTest {
                 Ensemble member = Ensemble.create(ports.subList(1, 2), Ensemble.TIMEOUT_MIN_MILLIS)) {
             original.start(0);
             member.start(0);
+            NewerClients.check("zookeeper", ports.getFirst());
             ComparedRun servers = new ComparedRun(ports.getFirst(), ports.getLast());
             Differential.of(ZooKeeperDifferentialTest::operations, servers::run)
                     .shrinkingBy(Differential::shorterLists)
