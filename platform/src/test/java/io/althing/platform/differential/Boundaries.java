@@ -17,7 +17,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /// Draws the values at which two implementations of a field most often differ: the extremes of its
-/// type, the neighbours of zero and of each limit, and texts that need escaping.
+/// type, the values beside zero and each limit, and texts that need escaping.
 ///
 /// ```
 /// var boundaries = new Boundaries(random);
@@ -39,7 +39,7 @@ public record Boundaries(Random random) {
         return random.nextInt(RARITY) == 0 ? boundary.get() : usual;
     }
 
-    /// Returns an extreme of `int`, or 0 or one of the limits, or a direct neighbour of these two.
+    /// Returns an extreme of `int`, or 0 or one of the limits, or a number directly beside these.
     public int integer(int... limits) {
         long drawn = near(IntStream.of(limits).asLongStream(), Integer.MIN_VALUE, Integer.MAX_VALUE);
         return Math.clamp(drawn, Integer.MIN_VALUE, Integer.MAX_VALUE);

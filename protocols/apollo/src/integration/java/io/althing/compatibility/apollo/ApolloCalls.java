@@ -1,17 +1,17 @@
 package io.althing.compatibility.apollo;
 
-import java.util.function.Supplier;
-import java.util.Map;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import java.net.URLEncoder;
-import io.althing.compatibility.HttpResults;
-import io.althing.platform.differential.Boundaries;
 import static io.althing.platform.differential.Differential.pick;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.althing.compatibility.CallSequences.Step;
+import io.althing.compatibility.HttpResults;
+import io.althing.platform.differential.Boundaries;
+import java.net.URLEncoder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// Generates the calls of `apollo-openapi` and `apollo-client`. The application `$CASE` has two
@@ -94,7 +94,12 @@ record ApolloCalls(Random random) {
                 var fields = Map.of("releaseTitle", "title", "releaseComment", "why", "releasedBy", "apollo");
                 yield List.of(bounded("release", path + "/releases", fields, 64, 256));
             }
-            case 3 -> List.of(bounded("createCluster", "/envs/DEV/apps/$CASE/clusters", Map.of("appId", "$CASE", "name", "north"), 32));
+            case 3 ->
+                List.of(bounded(
+                        "createCluster",
+                        "/envs/DEV/apps/$CASE/clusters",
+                        Map.of("appId", "$CASE", "name", "north"),
+                        32));
             case 4 -> {
                 String query = pick(random, "?size=10&page=", "?page=0&size=") + boundaries.integer();
                 yield List.of(open("items", "GET", path + "/items" + query, ""));

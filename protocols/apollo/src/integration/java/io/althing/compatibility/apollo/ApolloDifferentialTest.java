@@ -1,17 +1,17 @@
 package io.althing.compatibility.apollo;
 
-import static org.junit.jupiter.api.Assertions.assertAll;
-import java.net.URI;
-import io.althing.testkit.peer.NewerClients;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.althing.compatibility.CallSequences;
 import io.althing.compatibility.HttpResults;
 import io.althing.testkit.TestCluster;
 import io.althing.testkit.peer.ApolloServer;
+import io.althing.testkit.peer.NewerClients;
 import io.althing.testkit.peer.PeerServers;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -35,16 +35,19 @@ class ApolloDifferentialTest {
             List<String> addresses = running == null ? apollo.endpoints() : List.of(running.split(","));
             String portal = "http://" + addresses.getLast();
             String ours = "http://127.0.0.1:" + cluster.protocolPort(0, "apollo") + "/dev";
-            NewerClients.check("apollo", URI.create("http://" + addresses.getFirst()).getPort());
+            NewerClients.check(
+                    "apollo", URI.create("http://" + addresses.getFirst()).getPort());
             var sequences = new CallSequences(
-                            getClass(),
-                            name -> new ApolloWireClient(
-                                    name, "http://" + addresses.getFirst(), portal, token(portal, name)),
-                            name -> new ApolloWireClient(name, ours, ours, ""))
-                    ;
+                    getClass(),
+                    name -> new ApolloWireClient(name, "http://" + addresses.getFirst(), portal, token(portal, name)),
+                    name -> new ApolloWireClient(name, ours, ours, ""));
             assertAll(
                     () -> sequences.check(48, random -> new ApolloCalls(random).sequence()),
-                    () -> sequences.check(12, random -> random.nextBoolean() ? new ApolloCalls(random).sequence() : new ApolloCalls(random).boundaries()));
+                    () -> sequences.check(
+                            12,
+                            random -> random.nextBoolean()
+                                    ? new ApolloCalls(random).sequence()
+                                    : new ApolloCalls(random).boundaries()));
         }
     }
 

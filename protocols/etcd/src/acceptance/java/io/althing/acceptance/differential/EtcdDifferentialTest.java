@@ -1,9 +1,9 @@
 package io.althing.acceptance.differential;
 
-import io.althing.testkit.peer.NewerClients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.althing.testkit.peer.NewerClients;
 import io.althing.testkit.process.Polling;
 import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.WatchCreateRequest;

@@ -1,11 +1,10 @@
 package io.althing.acceptance.differential;
 
-import com.google.protobuf.UnknownFieldSet;
-import java.util.Set;
-import io.althing.platform.differential.Boundaries;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import com.google.protobuf.UnknownFieldSet;
 import io.althing.acceptance.Requests;
+import io.althing.platform.differential.Boundaries;
 import io.etcd.jetcd.api.CompactionRequest;
 import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.DeleteRangeRequest;
@@ -17,6 +16,7 @@ import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import java.util.Random;
+import java.util.Set;
 
 /// Random requests with every option. They use few keys and leases, so that they interact, and many
 /// of them are invalid.
@@ -223,7 +223,11 @@ final class RandomRequests {
             case 4 ->
                 compare.setTargetValue(4)
                         .setUnknownFields(UnknownFieldSet.newBuilder()
-                                .addField(8, UnknownFieldSet.Field.newBuilder().addVarint(number).build())
+                                .addField(
+                                        8,
+                                        UnknownFieldSet.Field.newBuilder()
+                                                .addVarint(number)
+                                                .build())
                                 .build());
             case 0 -> compare.setTarget(Compare.CompareTarget.VERSION).setVersion(number);
             case 1 -> compare.setTarget(Compare.CompareTarget.CREATE).setCreateRevision(number * revision / 3);

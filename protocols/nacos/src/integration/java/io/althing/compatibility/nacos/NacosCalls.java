@@ -1,14 +1,12 @@
 package io.althing.compatibility.nacos;
 
-import java.util.function.Predicate;
-import java.util.Set;
-import io.althing.platform.differential.Grammar;
-import io.althing.platform.differential.Boundaries;
 import static io.althing.platform.differential.Differential.pick;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.althing.compatibility.CallSequences.Step;
 import io.althing.compatibility.HttpResults;
+import io.althing.platform.differential.Boundaries;
+import io.althing.platform.differential.Grammar;
 import java.net.URLEncoder;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -17,8 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Generates the calls of Nacos' clients, over gRPC and over the three versions of the HTTP API.
@@ -41,13 +41,20 @@ record NacosCalls(Random random, List<Integer> openPorts) {
     List<List<Step>> searches() {
         var files = Stream.of("app.yaml", "app-dev.yaml", "app_dev.yaml", "db.properties")
                 .map(name -> with(Map.of(), "dataId", name, "groupName", "orders", "namespaceId", "$CASE"))
-                .map(file -> http("publishThird", "POST", "/v3/admin/cs/config", with(file, "content", "of=" + file.get("dataId"))))
+                .map(file -> http(
+                        "publishThird",
+                        "POST",
+                        "/v3/admin/cs/config",
+                        with(file, "content", "of=" + file.get("dataId"))))
                 .toList();
         var searches = Stream.generate(() -> {
-            var query = with(Map.of(), "namespaceId", "$CASE", "pageNo", 1, "pageSize", 10, "dataId", "", "groupName", "");
+            var query =
+                    with(Map.of(), "namespaceId", "$CASE", "pageNo", 1, "pageSize", 10, "dataId", "", "groupName", "");
             query.put("search", pick(random, "blur", "blur", "accurate"));
             String field = pick(random, "dataId", "dataId", "groupName", "configDetail", "pageNo", "pageSize");
-            query.put(field, field.startsWith("page") ? new Boundaries(random).integer(4) : GRAMMAR.sentence("pattern", random));
+            query.put(
+                    field,
+                    field.startsWith("page") ? new Boundaries(random).integer(4) : GRAMMAR.sentence("pattern", random));
             return List.of(http("search-" + field, "GET", "/v3/admin/cs/config/list", query));
         });
         return Stream.concat(Stream.of(files), searches.limit(6)).toList();
@@ -65,12 +72,15 @@ record NacosCalls(Random random, List<Integer> openPorts) {
             var usual = with(Map.of(), "dataId", "app", "group", "orders", "tenant", "$CASE", "content", "a=1");
             var file = boundaries.inOneField(usual, mayChange, 128, 255);
             return List.of(List.of(
-                    isOverHttp ? http("publishFirst", "POST", "/v1/cs/configs", file) : grpc("ConfigPublish", false, file),
+                    isOverHttp
+                            ? http("publishFirst", "POST", "/v1/cs/configs", file)
+                            : grpc("ConfigPublish", false, file),
                     grpc("ConfigQuery", true, with(file, "content", null))));
         }
         var service = with(Map.of(), "namespace", "$CASE", "groupName", "orders", "serviceName", "web");
         var usual = with(instance(isOverHttp ? "beating" : "connected"), "enabled", true, "healthy", true);
-        var all = boundaries.inOneField(with(usual, "groupName", "orders", "serviceName", "web"), mayChange, 64, 512, 10_000, 65_535);
+        var all = boundaries.inOneField(
+                with(usual, "groupName", "orders", "serviceName", "web"), mayChange, 64, 512, 10_000, 65_535);
         service = with(service, "groupName", all.get("groupName"), "serviceName", all.get("serviceName"));
         var instance = with(all, "groupName", null, "serviceName", null);
         return List.of(List.of(

@@ -1,6 +1,5 @@
 package io.althing.compatibility.nacos;
 
-import io.althing.testkit.peer.NewerClients;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.althing.compatibility.CallSequences;
@@ -10,6 +9,7 @@ import io.althing.compatibility.HttpResults;
 import io.althing.testkit.FreePorts;
 import io.althing.testkit.TestCluster;
 import io.althing.testkit.peer.NacosServer;
+import io.althing.testkit.peer.NewerClients;
 import io.althing.testkit.peer.PeerServers;
 import io.althing.testkit.process.Polling;
 import java.io.IOException;

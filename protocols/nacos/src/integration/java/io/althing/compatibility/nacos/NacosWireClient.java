@@ -107,7 +107,10 @@ final class NacosWireClient implements CallSequences.Client, StreamObserver<Payl
             case "lastModified", "last-modified", "lastRefTime", "requestId" -> value.equals(0) ? value : "set";
             case "address" -> value.toString().replace(":" + httpPort, ":PORT");
             case "port" -> step.name().equals("nodes") && value.equals(httpPort) ? "PORT" : value;
-            default -> value instanceof List<?> list ? HttpResults.sorted(list, "port", "clusterName", "name", "dataId") : value;
+            default ->
+                value instanceof List<?> list
+                        ? HttpResults.sorted(list, "port", "clusterName", "name", "dataId")
+                        : value;
         });
     }
 

@@ -1,10 +1,10 @@
 package io.althing.compatibility.rocketmq;
 
-import io.althing.testkit.peer.NewerClients;
 import io.althing.compatibility.rocketmq.ClassicSteps.Step;
 import io.althing.platform.differential.Difference;
 import io.althing.platform.differential.Differential;
 import io.althing.platform.differential.ListedDifferences;
+import io.althing.testkit.peer.NewerClients;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
-import org.apache.rocketmq.client.consumer.PullStatus;
 import org.apache.rocketmq.client.exception.MQBrokerException;
 import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.common.UtilAll;
@@ -95,7 +94,7 @@ final class ClassicResults {
                         Introspector.decapitalize(method.getName().replaceFirst("get|is", "")), method.invoke(value));
             }
         }
-        
+
         if (value instanceof MessageExt message) {
             var step = stepsByStartMillis.floorEntry(message.getBornTimestamp());
             fields.put("bornTimestamp", step == null ? "before the sequence" : "in step " + step.getValue());

@@ -1,19 +1,16 @@
 package io.althing.compatibility.rocketmq;
 
-import org.apache.rocketmq.remoting.protocol.body.UnlockBatchRequestBody;
-import org.apache.rocketmq.remoting.protocol.body.LockBatchRequestBody;
-import java.util.ArrayList;
-import java.util.UUID;
-import io.althing.platform.differential.Grammar;
-import io.althing.platform.differential.Boundaries;
 import static io.althing.compatibility.rocketmq.ClassicSession.BROKER;
 import static io.althing.compatibility.rocketmq.ClassicSession.TIMEOUT_MILLIS;
 import static io.althing.platform.differential.Differential.pick;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.althing.compatibility.rocketmq.ClassicSession.Target;
+import io.althing.platform.differential.Boundaries;
+import io.althing.platform.differential.Grammar;
 import io.althing.testkit.process.Polling;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +18,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
@@ -43,6 +41,8 @@ import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageClientExt;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.message.MessageQueue;
+import org.apache.rocketmq.remoting.protocol.body.LockBatchRequestBody;
+import org.apache.rocketmq.remoting.protocol.body.UnlockBatchRequestBody;
 import org.apache.rocketmq.remoting.protocol.header.QueryConsumerOffsetRequestHeader;
 import org.apache.rocketmq.remoting.protocol.header.UpdateConsumerOffsetRequestHeader;
 
@@ -242,15 +242,20 @@ final class ClassicSteps {
     /// no retry can help. The topic exists after the first dead letter, or if an operator creates it.
     private Step sendToDeadLetters() {
         boolean isCreated = random.nextBoolean();
-        List<Draft> drafts = Stream.generate(this::draft).limit(random.nextInt(1, 3)).toList();
+        List<Draft> drafts =
+                Stream.generate(this::draft).limit(random.nextInt(1, 3)).toList();
         return new Step("sendToDeadLetters created=%s %s".formatted(isCreated, drafts), session -> {
             if (isCreated) {
                 session.createTopic(session.queue(Target.DEAD_LETTERS).getTopic(), 1);
             }
-            var messages = drafts.stream().map(each -> each.create(session, Target.DEAD_LETTERS)).toList();
+            var messages = drafts.stream()
+                    .map(each -> each.create(session, Target.DEAD_LETTERS))
+                    .toList();
             return session.expecting(
                     messages.size(),
-                    messages.size() == 1 ? session.producer.send(messages.getFirst()) : session.producer.send(messages));
+                    messages.size() == 1
+                            ? session.producer.send(messages.getFirst())
+                            : session.producer.send(messages));
         });
     }
 

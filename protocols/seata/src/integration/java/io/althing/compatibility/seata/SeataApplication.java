@@ -50,7 +50,15 @@ final class SeataApplication implements AutoCloseable {
     /// @param slot selects one of the application's transactions
     /// @param data the application data. With `failing`, commits fail; with `stuck`, rollbacks do.
     record Call(
-            Action action, int slot, BranchType type, int database, String rows, String data, BranchStatus report, Begin begin, String strangeId) {}
+            Action action,
+            int slot,
+            BranchType type,
+            int database,
+            String rows,
+            String data,
+            BranchStatus report,
+            Begin begin,
+            String strangeId) {}
 
     /// @param timeoutMillis is at least a minute, or at most 1 ms for [Action#EXPIRE]
     record Begin(String name, int timeoutMillis) {}

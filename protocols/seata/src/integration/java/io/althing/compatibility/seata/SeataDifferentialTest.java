@@ -1,18 +1,18 @@
 package io.althing.compatibility.seata;
 
-import io.althing.compatibility.seata.SeataApplication.Begin;
-import io.althing.testkit.peer.NewerClients;
-import io.althing.platform.differential.Grammar;
-import io.althing.platform.differential.Boundaries;
 import static io.althing.platform.differential.Differential.pick;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.compatibility.seata.SeataApplication.Action;
+import io.althing.compatibility.seata.SeataApplication.Begin;
 import io.althing.compatibility.seata.SeataApplication.Call;
+import io.althing.platform.differential.Boundaries;
 import io.althing.platform.differential.Difference;
 import io.althing.platform.differential.Differential;
+import io.althing.platform.differential.Grammar;
 import io.althing.platform.differential.ListedDifferences;
 import io.althing.testkit.TestCluster;
+import io.althing.testkit.peer.NewerClients;
 import io.althing.testkit.peer.PeerServers;
 import io.althing.testkit.peer.SeataServer;
 import java.io.IOException;
@@ -111,7 +111,8 @@ class SeataDifferentialTest {
             if (random.nextInt(20) == 0) {
                 action = Action.STRANGER;
             }
-            isOpen[slot] = action == Action.BEGIN || (isOpen[slot] && action != Action.COMMIT && action != Action.ROLLBACK);
+            isOpen[slot] =
+                    action == Action.BEGIN || (isOpen[slot] && action != Action.COMMIT && action != Action.ROLLBACK);
             calls.add(new Call(
                     action,
                     slot,
@@ -128,7 +129,10 @@ class SeataDifferentialTest {
                             : pick(
                                     random,
                                     BranchStatus.PhaseOne_Done,
-                                    BranchStatus.PhaseOne_Failed, BranchStatus.Registered, BranchStatus.PhaseOne_Timeout, BranchStatus.Unknown),
+                                    BranchStatus.PhaseOne_Failed,
+                                    BranchStatus.Registered,
+                                    BranchStatus.PhaseOne_Timeout,
+                                    BranchStatus.Unknown),
                     begin(random, action),
                     GRAMMAR.sentence("strange-id", random)));
         }

@@ -1,6 +1,5 @@
 package io.althing.compatibility.differential;
 
-import org.apache.zookeeper.KeeperException;
 import io.althing.compatibility.differential.PlainSession.Event;
 import io.althing.compatibility.differential.PlainSession.Response;
 import java.io.EOFException;
@@ -11,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.apache.jute.Record;
 import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.proto.CreateRequest;

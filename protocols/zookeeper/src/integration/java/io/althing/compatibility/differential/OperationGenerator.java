@@ -1,8 +1,7 @@
 package io.althing.compatibility.differential;
 
-import org.apache.zookeeper.CreateMode;
-import io.althing.platform.differential.Grammar;
 import io.althing.platform.differential.Boundaries;
+import io.althing.platform.differential.Grammar;
 import java.nio.charset.StandardCharsets;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
@@ -10,6 +9,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Function;
 import org.apache.jute.Record;
+import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.MultiOperationRecord;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs;
@@ -317,7 +317,8 @@ final class OperationGenerator {
         if (random.nextInt(6) > 0) {
             return ZooDefs.Ids.OPEN_ACL_UNSAFE;
         }
-        int permissions = random.nextInt(3) > 0 ? Perms.ALL : pick(random.nextInt(Perms.ALL + 1), boundaries.integer(Perms.ALL));
+        int permissions =
+                random.nextInt(3) > 0 ? Perms.ALL : pick(random.nextInt(Perms.ALL + 1), boundaries.integer(Perms.ALL));
         ACL user = new ACL(permissions, new Id("digest", digest(pick(USERS))));
         ACL everyone = new ACL(permissions, ZooDefs.Ids.ANYONE_ID_UNSAFE);
         return switch (random.nextInt(14)) {

@@ -1,10 +1,10 @@
 package io.althing.compatibility.differential;
 
-import io.althing.testkit.peer.NewerClients;
 import io.althing.compatibility.Ensemble;
 import io.althing.compatibility.OriginalServer;
 import io.althing.platform.differential.Differential;
 import io.althing.testkit.FreePorts;
+import io.althing.testkit.peer.NewerClients;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

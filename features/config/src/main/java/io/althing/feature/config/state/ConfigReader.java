@@ -1,6 +1,5 @@
 package io.althing.feature.config.state;
 
-import io.althing.store.cluster.FeatureLevel;
 import static io.althing.feature.config.state.ConfigTables.CURRENT;
 import static io.althing.feature.config.state.ConfigTables.DATA_KEYS;
 import static io.althing.feature.config.state.ConfigTables.DRAFTS;
@@ -28,6 +27,7 @@ import io.althing.platform.state.Page;
 import io.althing.platform.state.Row;
 import io.althing.platform.state.Timer;
 import io.althing.store.auth.Team;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
@@ -154,7 +154,9 @@ public final class ConfigReader {
         if (canary.base() == current || hides || current == 0) {
             return release;
         }
-        var base = canary.base() == 0 ? release.file().withText("") : existing(namespace, canary.base()).file();
+        var base = canary.base() == 0
+                ? release.file().withText("")
+                : existing(namespace, canary.base()).file();
         var main = existing(namespace, current).file();
         boolean hasItems = release.file().format() == FileFormat.PROPERTIES
                 && base.format() == FileFormat.PROPERTIES

@@ -1,7 +1,5 @@
 package io.althing.feature.config.state;
 
-import io.althing.store.command.Command;
-import io.althing.store.cluster.FeatureLevel;
 import static io.althing.feature.config.state.ConfigFixture.ORDERS;
 import static io.althing.feature.config.state.ConfigFixture.canary;
 import static io.althing.feature.config.state.ConfigFixture.client;
@@ -14,6 +12,8 @@ import io.althing.feature.config.state.model.CanaryRule;
 import io.althing.feature.config.state.model.ConfigClient;
 import io.althing.feature.config.state.model.NamespaceFile;
 import io.althing.feature.config.state.model.ReportStatus;
+import io.althing.store.cluster.FeatureLevel;
+import io.althing.store.command.Command;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -52,7 +52,9 @@ class CanariesTest {
     void theFirstReleaseReachesAnOlderCanaryAndSurvivesItsPromotion() {
         config.done(canary(ORDERS, "a=2\n", ip(TESTER), 0, 0));
         config.done(publish(ORDERS, "a=1\nb=1\n"));
-        assertThat(config.text(ORDERS, client("one", TESTER))).as("below level 3").isEqualTo("a=2\n");
+        assertThat(config.text(ORDERS, client("one", TESTER)))
+                .as("below level 3")
+                .isEqualTo("a=2\n");
 
         config.apply(new Command.RaiseFeatureLevel(FeatureLevel.THIRD));
         assertThat(config.text(ORDERS, client("one", TESTER))).isEqualTo("a=2\nb=1\n");

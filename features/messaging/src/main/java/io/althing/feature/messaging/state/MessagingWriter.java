@@ -129,8 +129,7 @@ final class MessagingWriter {
 
     private void check(Topic topic, TopicType type) {
         if (ConsumerGroup.isDeadLetters(topic.name()) && keys.featureLevel() < FeatureLevel.THIRD) {
-            throw MessagingRefusal.WRONG_TYPE.because("clients can send to a topic of dead letters only from feature"
-                    + " level 3 on: finish the upgrade of the cluster");
+            throw MessagingRefusal.WRONG_TYPE.because("sending dead letters needs feature level 3: finish the upgrade");
         }
         if (!topic.accepts(type)) {
             throw MessagingRefusal.WRONG_TYPE.because(
@@ -202,11 +201,7 @@ final class MessagingWriter {
     /// @param queue the queue that the sender has chosen; null if the cluster chooses
     List<Position> send(Topic topic, @Nullable Integer queue, List<Message> messages) {
         if (ConsumerGroup.isDeadLetters(topic.name())) {
-            // Each dead letter must be a batch of its own, so that it can be discarded alone.
-            String group = ConsumerGroup.ofDeadLetters(topic.name());
-            return messages.stream()
-                    .map(each -> new Position(0, queues.addDeadLetter(group, each)))
-                    .toList();
+            return queues.addDeadLetters(ConsumerGroup.ofDeadLetters(topic.name()), messages);
         }
         List<Position> positions;
         if (queue == null) {

@@ -192,6 +192,14 @@ final class QueueWriter {
         }
     }
 
+    /// Appends the messages that a client has sent to a dead-letter topic. Each becomes a batch of its
+    /// own, so that it can be discarded alone.
+    List<Position> addDeadLetters(String group, List<Message> messages) {
+        return messages.stream()
+                .map(each -> new Position(0, addDeadLetter(group, each)))
+                .toList();
+    }
+
     /// Appends a message to the group's dead-letter topic, and creates that topic if needed. If
     /// that topic is being deleted, the message is dropped.
     ///

@@ -1,7 +1,5 @@
 package io.althing.protocol.apollo.client;
 
-import io.althing.platform.error.ErrorKind;
-import io.althing.platform.error.RequestException;
 import com.ctrip.framework.apollo.core.dto.ApolloConfig;
 import com.ctrip.framework.apollo.core.dto.ApolloNotificationMessages;
 import io.althing.feature.config.service.ConfigAccess;
@@ -12,6 +10,8 @@ import io.althing.feature.config.state.EffectiveConfig;
 import io.althing.feature.config.state.PropertiesText;
 import io.althing.feature.config.state.model.ConfigClient;
 import io.althing.feature.config.state.model.NamespaceId;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestException;
 import io.althing.protocol.apollo.http.ApolloRequest;
 import io.althing.protocol.apollo.http.ApolloResponse;
 import io.althing.protocol.apollo.http.ApolloRoute;

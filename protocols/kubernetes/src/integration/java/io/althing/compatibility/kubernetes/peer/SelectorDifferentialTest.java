@@ -10,6 +10,7 @@ import io.althing.platform.differential.Boundaries;
 import io.althing.platform.differential.Difference;
 import io.althing.platform.differential.Differential;
 import io.althing.platform.differential.Grammar;
+import io.althing.platform.differential.ListedDifferences;
 import io.althing.testkit.peer.NewerClients;
 import java.net.URLEncoder;
 import java.util.List;
@@ -65,6 +66,10 @@ class SelectorDifferentialTest {
     @Test
     void selectorsSelectTheSameObjects() {
         Differential.of(this::generate, query -> Difference.between(query, list(real, query), list(ours, query)))
+                .allowing(ListedDifferences.parse("""
+                        # Kubernetes accepts empty values in a set, but by accident not two of them at its end.
+                        ,\\s*,\\s*\\).*original <400
+                        """))
                 .check(2_000);
         assertThat(grammar.neverDrawn()).isEmpty();
     }
