@@ -111,13 +111,7 @@ public final class ProtocolContext implements AutoCloseable {
         this.blockingExecutor = ScopedThreads.virtual("blocking task");
         this.shared = new HashMap<>();
         responseMemory().limit(options.allResponsesBytes(), options.oneResponseBytes());
-        if (Math.max(options.responsesBytesMax(), options.responseBytesMax()) > HeapShare.ANSWERS.bytes()) {
-            System.getLogger(ProtocolContext.class.getName())
-                    .log(
-                            System.Logger.Level.WARNING,
-                            "event=config note=\"responses get only {0} MiB, less than the flags allow: add memory\"",
-                            responseMemory().bytesMax() >> 20);
-        }
+        options.warnIfLimited(responseMemory().bytesMax());
         chargeStore(member);
         this.slowRequests = new SlowRequests(options.slowAfter().toNanos());
         this.watchExecutor = ScopedThreads.fixed("watch", WATCH_THREADS, new LinkedBlockingQueue<>(), threads("watch"));

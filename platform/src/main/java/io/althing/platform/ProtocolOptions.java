@@ -48,4 +48,17 @@ public record ProtocolOptions(
     public long oneResponseBytes() {
         return Math.min(MESSAGE_BYTES_MAX, responseBytesMax > 0 ? responseBytesMax : allResponsesBytes() / 2);
     }
+
+    /// Logs a warning if the heap leaves responses less memory than these options allow.
+    ///
+    /// @param bytesMax the memory that responses really get
+    void warnIfLimited(long bytesMax) {
+        if (Math.max(responsesBytesMax, responseBytesMax) > HeapShare.ANSWERS.bytes()) {
+            System.getLogger(ProtocolOptions.class.getName())
+                    .log(
+                            System.Logger.Level.WARNING,
+                            "event=config note=\"responses get only {0} MiB, less than the flags allow: add memory\"",
+                            bytesMax >> 20);
+        }
+    }
 }

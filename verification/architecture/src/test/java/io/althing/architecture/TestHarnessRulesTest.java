@@ -83,6 +83,8 @@ class TestHarnessRulesTest {
                         "ProductionMachine",
                         // Its member has exactly the flags that the chart generates.
                         "HelmChartTest",
+                        // It only prints the arguments that the image would start a member with.
+                        "EntrypointTest",
 
                         // Each member has its own network namespace.
                         "TaskChaosTest");
