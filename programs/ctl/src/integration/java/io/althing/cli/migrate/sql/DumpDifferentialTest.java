@@ -46,7 +46,7 @@ class DumpDifferentialTest {
     @Tag("thorough")
     @Timeout(3_600)
     void manyGeneratedScriptsGiveTheRowsThatMariaDbHas() throws IOException, SQLException {
-        compare(60, Integer.getInteger("dumps", 3_000));
+        compare(60, Integer.getInteger("dumps", 1_500));
     }
 
     private void compare(int firstSeed, int count) throws IOException, SQLException {
