@@ -327,6 +327,8 @@ class ArchitectureRulesTest {
                 "io.grpc",
                 "org.snakeyaml.engine..",
                 "org.apache.zookeeper..",
+                // Parses the statements of SQL dumps.
+                "com.alibaba.druid.sql..",
                 // Signs requests to a broker of RocketMQ.
                 "javax.crypto..",
                 // HTTP over Unix sockets.

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.althing.cli.CliRunner;
-import io.althing.cli.migrate.load.InitialData;
+import io.althing.cli.migrate.load.InitialContent;
 import io.althing.cli.migrate.load.InitialPath;
 import io.althing.node.StorageQuota;
 import io.althing.platform.error.Outcomes;
@@ -126,9 +126,9 @@ class InitialLoadTest {
     }
 
     private InitialPlan plan() throws IOException {
-        var names = new InitialData.Names("default", "default", "default");
+        var names = new InitialContent.Names("default", "default", "default");
         return InitialPlan.of(
-                InitialData.read(List.of(InitialPath.parse(files.toString())), names), 1 << 20, StorageQuota.NONE);
+                InitialContent.read(List.of(InitialPath.parse(files.toString())), names), 1 << 20, StorageQuota.NONE);
     }
 
     private static CommandResult writeStep(TestCluster cluster, InitialPlan plan, int step) {

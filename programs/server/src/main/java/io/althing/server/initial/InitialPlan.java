@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.althing.api.v1.WriteMigrationItemsRequest;
 import io.althing.cli.migrate.initial.InitialItem;
 import io.althing.cli.migrate.initial.TopicList;
-import io.althing.cli.migrate.load.InitialData;
+import io.althing.cli.migrate.load.InitialContent;
 import io.althing.client.messaging.TopicSettings;
 import io.althing.node.StorageQuota;
 import io.althing.platform.error.RequestErrors;
@@ -33,7 +33,7 @@ import java.util.List;
 /// cluster will not refuse one after it has accepted others.
 ///
 /// @param digest identifies the data, and does not depend on the paths of its files
-record InitialPlan(InitialData data, String digest, List<Command> steps) {
+record InitialPlan(InitialContent data, String digest, List<Command> steps) {
     private static final MigrationScope EVERYTHING = new MigrationScope("", 0);
     private static final int STEP_ITEMS_MAX = 100;
     private static final int STEP_BYTES_MAX = 256 << 10;
@@ -47,7 +47,7 @@ record InitialPlan(InitialData data, String digest, List<Command> steps) {
     /// Plans the load, and tries it in memory.
     ///
     /// @throws IOException if the cluster would refuse an item; the message says which file has it
-    static InitialPlan of(InitialData data, int requestBytesMax, StorageQuota quota) throws IOException {
+    static InitialPlan of(InitialContent data, int requestBytesMax, StorageQuota quota) throws IOException {
         try (Store store = Store.open(new MemoryDirectory().open(), Features.stateMachines())) {
             var rehearsal = new Rehearsal(store);
             int bytesMax = requestBytesMax - STEP_OVERHEAD_BYTES;
@@ -130,7 +130,7 @@ record InitialPlan(InitialData data, String digest, List<Command> steps) {
         }
     }
 
-    private static String digest(InitialData data) {
+    private static String digest(InitialContent data) {
         MessageDigest digest = Digests.of("SHA-256");
         data.items().forEach(each -> digest.update(each.item().toByteArray()));
         data.topics().stream()

@@ -1,7 +1,7 @@
 package io.althing.server.initial;
 
 import io.althing.cli.migrate.initial.InitialItem;
-import io.althing.cli.migrate.load.InitialData;
+import io.althing.cli.migrate.load.InitialContent;
 import io.althing.cli.migrate.load.InitialPath;
 import io.althing.journal.disk.LocalDisk;
 import io.althing.node.Member;
@@ -59,11 +59,11 @@ public final class InitialStart {
             return withoutFiles(config);
         }
         try {
-            var names = new InitialData.Names(
+            var names = new InitialContent.Names(
                     setting(config, "nacos", "organisation"),
                     setting(config, "apollo", "organisation"),
                     setting(config, "apollo", "environment"));
-            InitialData data = InitialData.read(paths, names);
+            InitialContent data = InitialContent.read(paths, names);
             var plan = InitialPlan.of(
                     data, config.requestMaxBytes(), config.storage().quota());
             logNotes(config, data);
@@ -96,7 +96,7 @@ public final class InitialStart {
                 .orElse("default");
     }
 
-    private static void logNotes(ServerConfig config, InitialData data) {
+    private static void logNotes(ServerConfig config, InitialContent data) {
         data.notes().forEach(note -> LOG.log(System.Logger.Level.INFO, "event=init_left_out note=\"{0}\"", note));
         Set<String> protocols = new TreeSet<>();
         data.items().stream().map(InitialItem::kind).forEach(protocols::add);

@@ -43,7 +43,7 @@ record Gap(String from, List<String> to, String reason) {
                     "the launcher runs `migrate`, `zk import` and `zk verify` with althing.jar"),
             of(
                     "cli.migrate.sql.",
-                    "Assignments Evaluator ParsedStatement RowChanges SqlServer TableDefinitions",
+                    "Assignments ParsedStatement RowChanges SqlEvaluator SqlServer TableDefinitions",
                     "com.alibaba.druid.",
                     "the launcher runs `migrate` with althing.jar"));
 

@@ -29,8 +29,11 @@ class DumpDifferentialTest {
                     + "|ROLLBACK is not supported"
                     + "|LAST_INSERT_ID (of another|after a)|the id of a row is not certain).*";
 
-    /// Errors of MariaDB that say nothing about the rows, which the model therefore need not find.
-    private static final String IGNORED_ERROR = "(?s).*Illegal mix of collations.*";
+    /// Errors of MariaDB that the model need not find. The first says nothing about the rows. The
+    /// second contradicts MariaDB's manual: a `REPLACE` can fail for an explicit id that follows a
+    /// generated one.
+    private static final String IGNORED_ERROR =
+            "(?is).*Illegal mix of collations.*|failed: -+\\s+replace .*Duplicate entry '\\d+' for key 'PRIMARY'.*";
 
     @TempDir
     Path folder;
@@ -77,7 +80,7 @@ class DumpDifferentialTest {
         try {
             for (SqlDatabase database : DumpTables.read(List.of(script), 1 << 20)) {
                 List<TableRow> all = database.rows(DumpTables.FILES);
-                hasIds &= all.stream().noneMatch(row -> row.value("id") instanceof Value.EstimatedId);
+                hasIds &= all.stream().noneMatch(row -> row.value("id") instanceof SqlValue.EstimatedId);
                 for (TableRow row : all) {
                     rows.add(String.join(
                             "|",

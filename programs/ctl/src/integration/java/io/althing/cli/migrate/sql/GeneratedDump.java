@@ -203,7 +203,8 @@ final class GeneratedDump {
             case 0 -> hex.isEmpty() ? "''" : "0x" + hex;
             case 1 -> pick("x'", "X'", "_utf8mb4 x'", "_binary X'") + hex + "'";
             case 2 -> charset.equals(UTF_8) ? pick("_utf8mb4", "_utf8mb4 ", "_binary ") + quoted(text) : "''";
-            case 3 -> quoted(text) + pick(" ", "\n", " /* and */ ") + quoted(pick(PIECES));
+            // MariaDB's client drops the end of a line that begins with DELIMITER, so a space must separate too.
+            case 3 -> quoted(text) + pick(" ", " \n", " /* and */ ") + quoted(pick(PIECES));
             case 4 -> pick("CONCAT(", "concat (") + quoted(text) + ", 12, " + quoted(pick(PIECES)) + ")";
             case 5 -> "UNHEX('" + hex + "')";
             case 6 -> "FROM_BASE64('" + Base64.getEncoder().encodeToString(text.getBytes(UTF_8)) + "')";

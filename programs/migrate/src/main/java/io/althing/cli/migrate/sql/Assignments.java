@@ -7,7 +7,7 @@ import java.util.function.Function;
 /// Runs the statements that set variables.
 ///
 /// @param evaluators returns the evaluator for a statement
-record Assignments(Session session, Function<ParsedStatement, Evaluator> evaluators) {
+record Assignments(Session session, Function<ParsedStatement, SqlEvaluator> evaluators) {
     /// Runs a `SET`.
     ///
     /// @throws Unsupported if the rest of the script cannot be understood after it
@@ -21,32 +21,34 @@ record Assignments(Session session, Function<ParsedStatement, Evaluator> evaluat
 
     private Runnable prepare(Statement part) {
         if (part.at(0).is("NAMES", "CHARSET", "CHARACTER")) {
-            var name = new Value.Text(part.at(part.skip(1, "SET")).text());
+            var name = new SqlValue.Text(part.at(part.skip(1, "SET")).text());
             return () -> {
                 session.set(Session.CLIENT_CHARSET, name);
-                session.set(Session.CONNECTION_CHARSET, part.at(0).is("NAMES") ? name : new Value.Text("DEFAULT"));
+                session.set(Session.CONNECTION_CHARSET, part.at(0).is("NAMES") ? name : new SqlValue.Text("DEFAULT"));
             };
         }
         int equals = part.indexOf("=", ":=");
-        Token target = part.at(equals - 1);
+        SqlToken target = part.at(equals - 1);
         if (equals > 2 || equals == part.tokens().size() || part.at(0).is("PASSWORD")) {
             return () -> {};
         }
         boolean isGlobal = part.at(0).is("GLOBAL", "PERSIST", "PERSIST_ONLY");
-        String variable =
-                target.kind() == Token.Kind.VARIABLE ? target.text() : (isGlobal ? "@@global." : "@@") + target.text();
+        String variable = target.kind() == SqlToken.Kind.VARIABLE
+                ? target.text()
+                : (isGlobal ? "@@global." : "@@") + target.text();
         Statement expression = part.from(equals + 1);
         boolean isBareWord = variable.startsWith("@@")
                 && expression.tokens().size() == 1
                 && expression.at(0).isName();
-        Value value = isBareWord ? new Value.Text(expression.at(0).text()) : value(expression);
+        SqlValue value = isBareWord ? new SqlValue.Text(expression.at(0).text()) : value(expression);
         return () -> session.set(variable, value);
     }
 
-    private Value value(Statement expression) {
+    private SqlValue value(Statement expression) {
         try {
             var parsed = new ParsedStatement("SELECT", expression, session);
-            List<List<Value>> rows = evaluators.apply(parsed).select(((SQLSelectStatement) parsed.tree()).getSelect());
+            List<List<SqlValue>> rows =
+                    evaluators.apply(parsed).select(((SQLSelectStatement) parsed.tree()).getSelect());
             if (rows.size() != 1) {
                 throw Unsupported.feature("this value of a variable");
             }
@@ -60,8 +62,8 @@ record Assignments(Session session, Function<ParsedStatement, Evaluator> evaluat
     void forgetChanged(Statement statement) {
         boolean setsAll = statement.at(0).is("CALL") || statement.at(0).is("SELECT") && statement.has("INTO");
         for (int i = 0; i < statement.tokens().size(); i++) {
-            Token token = statement.at(i);
-            if (token.kind() == Token.Kind.VARIABLE
+            SqlToken token = statement.at(i);
+            if (token.kind() == SqlToken.Kind.VARIABLE
                     && !token.text().startsWith("@@")
                     && (setsAll || statement.at(i + 1).is(":="))) {
                 session.set(

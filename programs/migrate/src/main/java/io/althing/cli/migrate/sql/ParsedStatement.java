@@ -21,7 +21,7 @@ final class ParsedStatement {
     private static final Pattern LINE = Pattern.compile("line (\\d{1,9})");
 
     private final Statement statement;
-    private final List<Value> literals = new ArrayList<>();
+    private final List<SqlValue> literals = new ArrayList<>();
     private final List<Integer> lines = new ArrayList<>();
     private final SQLStatement tree;
 
@@ -56,7 +56,7 @@ final class ParsedStatement {
         int depth = 0;
         int position = 0;
         while (position < statement.tokens().size()) {
-            Token token = statement.at(position);
+            SqlToken token = statement.at(position);
             text.append(' ').repeat('\n', token.line() - line);
             line = token.line();
             depth += token.is("(") ? 1 : token.is(")") ? -1 : 0;
@@ -66,12 +66,12 @@ final class ParsedStatement {
             if (statement.namesCharset(position) && token.text().matches("\\w+")) {
                 text.append(token.text());
                 position++;
-            } else if (token.isLiteral() || isIntroducer(position) || token.kind() == Token.Kind.VARIABLE) {
+            } else if (token.isLiteral() || isIntroducer(position) || token.kind() == SqlToken.Kind.VARIABLE) {
                 text.append('\'').append(literals.size()).append('\'');
                 lines.add(line);
                 position = addLiteral(position, session);
             } else {
-                boolean isQuoted = token.kind() == Token.Kind.QUOTED_NAME;
+                boolean isQuoted = token.kind() == SqlToken.Kind.QUOTED_NAME;
                 text.append(isQuoted ? "`" + token.text().replaceAll("[^\\w$-]", "_") + "`" : token.text());
                 position++;
             }
@@ -81,35 +81,35 @@ final class ParsedStatement {
 
     /// Returns whether a token names the character set of the next one, as in `_utf8'text'`.
     private boolean isIntroducer(int position) {
-        Token token = statement.at(position);
+        SqlToken token = statement.at(position);
         return statement.at(position + 1).isLiteral()
-                && token.kind() == Token.Kind.WORD
+                && token.kind() == SqlToken.Kind.WORD
                 && (token.is("N") || token.text().startsWith("_"));
     }
 
     /// Adds the literal that begins at a position, and returns the position after it.
     private int addLiteral(int position, Session session) {
-        Token first = statement.at(position);
+        SqlToken first = statement.at(position);
         String place = statement.place(first.line());
-        if (first.kind() == Token.Kind.VARIABLE) {
+        if (first.kind() == SqlToken.Kind.VARIABLE) {
             literals.add(session.get(first.text(), place));
             return position + 1;
         }
         int end = first.isLiteral() ? position : position + 1;
-        boolean isString = statement.at(end).kind() == Token.Kind.STRING;
+        boolean isString = statement.at(end).kind() == SqlToken.Kind.STRING;
         var bytes = new StringBuilder(statement.at(end++).text());
-        while (isString && statement.at(end).kind() == Token.Kind.STRING) {
+        while (isString && statement.at(end).kind() == SqlToken.Kind.STRING) {
             bytes.append(statement.at(end++).text());
         }
         Encoding encoding = first.isLiteral()
                 ? session.clientEncoding()
                 : Encoding.of(first.is("N") ? "utf8mb3" : first.text().substring(1));
         try {
-            if (encoding.isBinary() || first.kind() == Token.Kind.BYTES) {
-                literals.add(new Value.Binary(bytes.toString(), first.kind() == Token.Kind.BYTES));
+            if (encoding.isBinary() || first.kind() == SqlToken.Kind.BYTES) {
+                literals.add(new SqlValue.Binary(bytes.toString(), first.kind() == SqlToken.Kind.BYTES));
             } else {
                 Encoding target = first.isLiteral() ? session.connectionEncoding() : encoding;
-                literals.add(new Value.Text(target.require(encoding.decode(bytes.toString()))));
+                literals.add(new SqlValue.Text(target.require(encoding.decode(bytes.toString()))));
             }
         } catch (Unsupported e) {
             literals.add(e.at(place));
@@ -125,7 +125,7 @@ final class ParsedStatement {
         return statement;
     }
 
-    Value literal(SQLCharExpr placeholder) {
+    SqlValue literal(SQLCharExpr placeholder) {
         return literals.get(Integer.parseInt(placeholder.getText()));
     }
 

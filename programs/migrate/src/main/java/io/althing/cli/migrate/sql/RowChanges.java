@@ -1,7 +1,7 @@
 package io.althing.cli.migrate.sql;
 
 import static io.althing.cli.migrate.sql.ParsedStatement.name;
-import static io.althing.cli.migrate.sql.Value.Null.NULL;
+import static io.althing.cli.migrate.sql.SqlValue.Null.NULL;
 
 import com.alibaba.druid.sql.ast.SQLExpr;
 import com.alibaba.druid.sql.ast.expr.SQLBinaryOpExpr;
@@ -27,16 +27,16 @@ final class RowChanges {
     private record Assignment(String column, SQLExpr value) {}
 
     /// The values of a new row, in the order of the statement's columns. Null stands for `DEFAULT`.
-    private record Given(List<@Nullable Value> values, String place) {}
+    private record Given(List<@Nullable SqlValue> values, String place) {}
 
     private final SqlTable table;
-    private final Evaluator evaluator;
+    private final SqlEvaluator evaluator;
     private final ParsedStatement parsed;
     private final Session session;
     private final boolean isStrict;
     private final boolean generatesForZero;
 
-    RowChanges(SqlTable table, Evaluator evaluator) {
+    RowChanges(SqlTable table, SqlEvaluator evaluator) {
         this.table = table;
         this.evaluator = evaluator;
         this.parsed = evaluator.parsed();
@@ -79,24 +79,24 @@ final class RowChanges {
         }
     }
 
-    private List<Evaluator.Scope> matching(SQLTableSource source, @Nullable SQLExpr condition) {
+    private List<SqlEvaluator.Scope> matching(SQLTableSource source, @Nullable SQLExpr condition) {
         if (!(source instanceof SQLExprTableSource single)) {
             throw Unsupported.feature("a change of several tables in one statement");
         }
         return table.rows().stream()
-                .map(row -> new Evaluator.Scope(table, Evaluator.alias(single), row, null))
+                .map(row -> new SqlEvaluator.Scope(table, SqlEvaluator.alias(single), row, null))
                 .filter(scope -> evaluator.in(scope).holds(condition))
                 .toList();
     }
 
     /// Changes a row. As in MySQL, each assignment sees the results of those before it.
-    private void update(Evaluator.Scope scope, List<Assignment> assignments) {
+    private void update(SqlEvaluator.Scope scope, List<Assignment> assignments) {
         String place = parsed.statement().place();
         var changed = new TableRow(scope.row().values, place);
-        Evaluator inRow = evaluator.in(new Evaluator.Scope(table, scope.name(), changed, scope.inserted()));
+        SqlEvaluator inRow = evaluator.in(new SqlEvaluator.Scope(table, scope.name(), changed, scope.inserted()));
         for (Assignment assignment : assignments) {
-            Column column = table.column(assignment.column());
-            Value value = assignment.value() instanceof SQLDefaultExpr
+            SqlColumn column = table.column(assignment.column());
+            SqlValue value = assignment.value() instanceof SQLDefaultExpr
                     ? column.omitted(isStrict, place)
                     : column.stored(inRow.valueOrUnknown(assignment.value()), isStrict, place);
             if (column.isGenerated()) {
@@ -119,7 +119,7 @@ final class RowChanges {
             assignments.add(new Assignment(name(assignment.getLeft()), assignment.getRight()));
         }
         if (!assignments.isEmpty()) {
-            update(new Evaluator.Scope(table, name(insert.getTableName()), duplicate, row), assignments);
+            update(new SqlEvaluator.Scope(table, name(insert.getTableName()), duplicate, row), assignments);
         } else if (!insert.isIgnore()) {
             // This reports the duplicate.
             table.add(row);
@@ -137,7 +137,7 @@ final class RowChanges {
         if (named.isEmpty() && table.origin == SqlTable.Origin.ASSUMED) {
             throw new Unsupported("the order of the columns is unknown: name them, or add the CREATE TABLE");
         }
-        List<Column> columns = named.isEmpty()
+        List<SqlColumn> columns = named.isEmpty()
                 ? List.copyOf(table.columns.values())
                 : named.stream().map(each -> table.column(name(each))).toList();
         List<Given> rows = given(clauses, query);
@@ -145,7 +145,7 @@ final class RowChanges {
         boolean hasExplicitId = false;
         for (Given given : rows) {
             TableRow row = row(columns, given);
-            if (generateId(row) instanceof Value id) {
+            if (generateId(row) instanceof SqlValue id) {
                 session.lastInsertId = generated++ == 0 ? id : session.lastInsertId;
             } else {
                 hasExplicitId = true;
@@ -180,7 +180,7 @@ final class RowChanges {
             return rows;
         }
         for (ValuesClause clause : clauses) {
-            List<@Nullable Value> values = new ArrayList<>();
+            List<@Nullable SqlValue> values = new ArrayList<>();
             for (SQLExpr each : clause.getValues()) {
                 values.add(each instanceof SQLDefaultExpr ? null : evaluator.valueOrUnknown(each));
             }
@@ -192,23 +192,23 @@ final class RowChanges {
         return rows;
     }
 
-    private TableRow row(List<Column> columns, Given given) {
+    private TableRow row(List<SqlColumn> columns, Given given) {
         if (given.values().size() != columns.size()) {
             throw new Unsupported(
                     given.place(),
                     "the row has " + given.values().size() + " values for " + columns.size() + " columns: correct it");
         }
-        Map<String, Value> values = new HashMap<>();
+        Map<String, SqlValue> values = new HashMap<>();
         for (int i = 0; i < columns.size(); i++) {
-            Column column = columns.get(i);
-            Value value = given.values().get(i);
+            SqlColumn column = columns.get(i);
+            SqlValue value = given.values().get(i);
             if (value == null && column.isGenerated()) {
-                values.put(column.name(), Value.of(0));
+                values.put(column.name(), SqlValue.of(0));
             } else if (value != null && !(column.isGenerated() && value.equals(NULL))) {
                 values.put(column.name(), column.stored(value, isStrict, given.place()));
             }
         }
-        for (Column column : table.columns.values()) {
+        for (SqlColumn column : table.columns.values()) {
             if (!column.isGenerated()) {
                 values.computeIfAbsent(column.name(), _ -> column.omitted(isStrict, given.place()));
             }
@@ -217,13 +217,13 @@ final class RowChanges {
     }
 
     /// Gives a new row an id if it needs one. Returns that id, or null.
-    private @Nullable Value generateId(TableRow row) {
-        for (Column column : table.columns.values()) {
-            Value given = row.value(column.name());
+    private @Nullable SqlValue generateId(TableRow row) {
+        for (SqlColumn column : table.columns.values()) {
+            SqlValue given = row.value(column.name());
             if (column.isGenerated()
-                    && (given instanceof Value.Null
+                    && (given instanceof SqlValue.Null
                             || generatesForZero && given.asNumber().signum() == 0)) {
-                Value id = table.generateId();
+                SqlValue id = table.generateId();
                 row.values.put(column.name(), id);
                 return id;
             } else if (column.isGenerated()) {

@@ -1,6 +1,6 @@
 package io.althing.cli.migrate.sql;
 
-import static io.althing.cli.migrate.sql.Value.Null.NULL;
+import static io.althing.cli.migrate.sql.SqlValue.Null.NULL;
 
 import java.util.HashMap;
 import java.util.Locale;
@@ -13,18 +13,18 @@ final class Session {
     static final String CONNECTION_CHARSET = "@@character_set_connection";
     static final String AUTOCOMMIT = "@@autocommit";
 
-    private static final Map<String, Value> DEFAULTS = Map.of(
-            SQL_MODE, new Value.Text("STRICT_TRANS_TABLES"),
-            CLIENT_CHARSET, new Value.Text(Encoding.DEFAULT.name()),
-            CONNECTION_CHARSET, new Value.Text(Encoding.DEFAULT.name()),
-            AUTOCOMMIT, Value.of(1));
+    private static final Map<String, SqlValue> DEFAULTS = Map.of(
+            SQL_MODE, new SqlValue.Text("STRICT_TRANS_TABLES"),
+            CLIENT_CHARSET, new SqlValue.Text(Encoding.DEFAULT.name()),
+            CONNECTION_CHARSET, new SqlValue.Text(Encoding.DEFAULT.name()),
+            AUTOCOMMIT, SqlValue.of(1));
 
-    private final Map<String, Value> variables = new HashMap<>(DEFAULTS);
+    private final Map<String, SqlValue> variables = new HashMap<>(DEFAULTS);
 
     /// Empty before the first `USE`.
     String database = "";
 
-    Value lastInsertId = Value.of(0);
+    SqlValue lastInsertId = SqlValue.of(0);
 
     /// Removes the differences between the spellings of a variable.
     private static String key(String variable) {
@@ -33,7 +33,7 @@ final class Session {
                 .replace("@@collation_connection", CONNECTION_CHARSET);
     }
 
-    Value get(String variable, String place) {
+    SqlValue get(String variable, String place) {
         return variables.getOrDefault(
                 key(variable),
                 variable.startsWith("@@")
@@ -44,7 +44,7 @@ final class Session {
     /// Sets a variable.
     ///
     /// @throws Unsupported if the rest of the script cannot be understood with this value
-    void set(String variable, Value value) {
+    void set(String variable, SqlValue value) {
         String key = key(variable);
         if (key.matches("@@(insert_id|last_insert_id|auto_increment_.*|global\\.(init_connect|autocommit))")) {
             throw Unsupported.feature("the variable " + variable);

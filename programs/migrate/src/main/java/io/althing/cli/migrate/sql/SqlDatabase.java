@@ -24,7 +24,7 @@ public final class SqlDatabase {
         if (!(tables.get(wanted.name()) instanceof SqlTable table)) {
             return List.of();
         }
-        if (table.failure instanceof Value.Unknown failure) {
+        if (table.failure instanceof SqlValue.Unknown failure) {
             throw SqlServer.failure(failure);
         }
         return table.rows();

@@ -1,6 +1,6 @@
 package io.althing.cli.migrate.sql;
 
-import static io.althing.cli.migrate.sql.Value.Null.NULL;
+import static io.althing.cli.migrate.sql.SqlValue.Null.NULL;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -17,11 +17,11 @@ final class SqlFunctions {
     /// Calls a function.
     ///
     /// @param function the name in upper case
-    static Value call(String function, List<Value> arguments) {
+    static SqlValue call(String function, List<SqlValue> arguments) {
         String signature = function + "/" + arguments.size();
         if (signature.matches("IFNULL/2|COALESCE/.*")) {
             return arguments.stream()
-                    .filter(each -> !(each instanceof Value.Null))
+                    .filter(each -> !(each instanceof SqlValue.Null))
                     .findFirst()
                     .orElse(NULL);
         }
@@ -31,14 +31,14 @@ final class SqlFunctions {
         if (arguments.contains(NULL)) {
             return NULL;
         }
-        List<String> texts = arguments.stream().map(Value::asText).toList();
+        List<String> texts = arguments.stream().map(SqlValue::asText).toList();
         try {
             return switch (function) {
                 case "CONCAT" -> {
                     requireLength(texts.stream().mapToLong(String::length).sum());
-                    yield new Value.Text(texts.stream().collect(Collectors.joining()));
+                    yield new SqlValue.Text(texts.stream().collect(Collectors.joining()));
                 }
-                case "REPLACE" -> new Value.Text(replace(texts.get(0), texts.get(1), texts.get(2)));
+                case "REPLACE" -> new SqlValue.Text(replace(texts.get(0), texts.get(1), texts.get(2)));
                 case "UNHEX" -> binary(HexFormat.of().parseHex(texts.getFirst()));
                 default -> binary(Base64.getDecoder().decode(texts.getFirst().replaceAll("\\s", "")));
             };
@@ -62,7 +62,7 @@ final class SqlFunctions {
         }
     }
 
-    private static Value binary(byte[] bytes) {
-        return new Value.Binary(new String(bytes, StandardCharsets.ISO_8859_1), false);
+    private static SqlValue binary(byte[] bytes) {
+        return new SqlValue.Binary(new String(bytes, StandardCharsets.ISO_8859_1), false);
     }
 }

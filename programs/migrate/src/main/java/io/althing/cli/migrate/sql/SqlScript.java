@@ -1,6 +1,6 @@
 package io.althing.cli.migrate.sql;
 
-import io.althing.cli.migrate.sql.Token.Kind;
+import io.althing.cli.migrate.sql.SqlToken.Kind;
 import java.io.IOException;
 import java.io.InputStream;
 import java.math.BigInteger;
@@ -123,7 +123,7 @@ final class SqlScript implements AutoCloseable {
         hasEscapes = !session.hasMode("NO_BACKSLASH_ESCAPES");
         quotesNames = session.hasMode("ANSI_QUOTES|ANSI");
         hasAsciiInCharacters = session.clientEncoding().hasAsciiInCharacters();
-        List<Token> tokens = new ArrayList<>();
+        List<SqlToken> tokens = new ArrayList<>();
         while (at < line.length() || nextLine()) {
             if (tokens.isEmpty() && at == 0) {
                 statementBytes = line.length();
@@ -151,15 +151,15 @@ final class SqlScript implements AutoCloseable {
 
     /// Reads the commands of the client that need no delimiter. Returns whether the line is a whole
     /// statement.
-    private boolean readClientCommand(List<Token> tokens) {
+    private boolean readClientCommand(List<SqlToken> tokens) {
         Matcher newDelimiter = DELIMITER.matcher(line);
         Matcher use = BARE_USE.matcher(line);
         if (newDelimiter.matches()) {
             delimiter = newDelimiter.group(1);
             at = line.length();
         } else if (use.matches() && !line.contains(delimiter)) {
-            tokens.add(new Token(Kind.WORD, "USE", number));
-            tokens.add(new Token(Kind.QUOTED_NAME, use.group(1), number));
+            tokens.add(new SqlToken(Kind.WORD, "USE", number));
+            tokens.add(new SqlToken(Kind.QUOTED_NAME, use.group(1), number));
             at = line.length();
         }
         return !tokens.isEmpty();
@@ -200,20 +200,20 @@ final class SqlScript implements AutoCloseable {
         at = line.indexOf("*/", at) + 2;
     }
 
-    private Token token() throws IOException {
+    private SqlToken token() throws IOException {
         int start = number;
         char first = line.charAt(at);
         if (first == '`' || first == '"' && quotesNames) {
-            return new Token(Kind.QUOTED_NAME, quoted(false), start);
+            return new SqlToken(Kind.QUOTED_NAME, quoted(false), start);
         }
         if (first == '\'' || first == '"') {
-            return new Token(Kind.STRING, quoted(hasEscapes), start);
+            return new SqlToken(Kind.STRING, quoted(hasEscapes), start);
         }
         if (first == '@') {
             String sign = line.startsWith("@@", at) ? "@@" : "@";
             at += sign.length();
             boolean isQuoted = at < line.length() && "`'\"".indexOf(line.charAt(at)) >= 0;
-            return new Token(Kind.VARIABLE, sign + (isQuoted ? quoted(false) : word(true)), start);
+            return new SqlToken(Kind.VARIABLE, sign + (isQuoted ? quoted(false) : word(true)), start);
         }
         if (isWordPart(first)) {
             return wordOrBytes();
@@ -223,11 +223,11 @@ final class SqlScript implements AutoCloseable {
         }
         if (first == '\\') {
             at += 2;
-            return new Token(Kind.WORD, "NULL", start);
+            return new SqlToken(Kind.WORD, "NULL", start);
         }
         Matcher operator = OPERATOR.matcher(line).region(at, line.length());
         at = operator.lookingAt() ? operator.end() : at + 1;
-        return new Token(Kind.SYMBOL, operator.group(), start);
+        return new SqlToken(Kind.SYMBOL, operator.group(), start);
     }
 
     private static boolean isWordPart(char each) {
@@ -244,7 +244,7 @@ final class SqlScript implements AutoCloseable {
         return line.substring(from, at);
     }
 
-    private Token wordOrBytes() throws IOException {
+    private SqlToken wordOrBytes() throws IOException {
         int start = number;
         String word = word(false);
         if (line.startsWith("'", at) && word.matches("[xXbB]")) {
@@ -260,13 +260,13 @@ final class SqlScript implements AutoCloseable {
             Matcher fraction = FRACTION.matcher(line).region(at, line.length());
             if (fraction.lookingAt()) {
                 at = fraction.end();
-                return new Token(Kind.WORD, word + fraction.group(), start);
+                return new SqlToken(Kind.WORD, word + fraction.group(), start);
             }
         }
-        return new Token(Kind.WORD, word, start);
+        return new SqlToken(Kind.WORD, word, start);
     }
 
-    private Token bytes(boolean isHexadecimal, String digits, int start) throws IOException {
+    private SqlToken bytes(boolean isHexadecimal, String digits, int start) throws IOException {
         try {
             String hexadecimal = digits;
             if (!isHexadecimal) {
@@ -274,7 +274,7 @@ final class SqlScript implements AutoCloseable {
                 String padded = "1" + "0".repeat(Math.floorMod(-digits.length(), Byte.SIZE)) + digits;
                 hexadecimal = new BigInteger(padded, 2).toString(16).substring(1);
             }
-            return new Token(
+            return new SqlToken(
                     Kind.BYTES, new String(HexFormat.of().parseHex(hexadecimal), StandardCharsets.ISO_8859_1), start);
         } catch (IllegalArgumentException _) {
             throw error(start, "a literal has invalid digits: correct it");

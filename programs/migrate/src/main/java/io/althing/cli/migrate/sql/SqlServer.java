@@ -56,7 +56,7 @@ public final class SqlServer {
         this.bytesMax = bytesMax;
     }
 
-    static IOException failure(Value.Unknown failure) {
+    static IOException failure(SqlValue.Unknown failure) {
         return new IOException(failure.place() + ": " + failure.reason());
     }
 
@@ -80,7 +80,7 @@ public final class SqlServer {
                 }
             }
         }
-        spoilUncommitted(new Value.Unknown(lastChange, "MySQL would roll this change back: add a COMMIT after it"));
+        spoilUncommitted(new SqlValue.Unknown(lastChange, "MySQL would roll this change back: add a COMMIT after it"));
         isInTransaction = false;
     }
 
@@ -98,7 +98,7 @@ public final class SqlServer {
     private void run(Statement statement) {
         String verb = statement.at(0).folded();
         var assignments = new Assignments(session, this::evaluator);
-        switch (statement.at(0).kind() == Token.Kind.WORD ? verb : "") {
+        switch (statement.at(0).kind() == SqlToken.Kind.WORD ? verb : "") {
             case "insert", "replace", "update", "delete" -> change(statement);
             case "create", "alter", "drop", "truncate", "rename" -> define(statement);
             case "use" -> session.database = statement.at(1).folded();
@@ -138,7 +138,7 @@ public final class SqlServer {
         isInTransaction = false;
     }
 
-    private void spoilUncommitted(Value.Unknown reason) {
+    private void spoilUncommitted(SqlValue.Unknown reason) {
         uncommitted.forEach(table -> table.fail(reason));
         uncommitted.clear();
     }
@@ -146,12 +146,12 @@ public final class SqlServer {
     /// Detects a change of a wanted table that a missing semicolon hides in a skipped statement.
     private void requireOneStatement(Statement statement) {
         for (int i = 2; i < statement.tokens().size(); i++) {
-            Token token = statement.at(i);
+            SqlToken token = statement.at(i);
             boolean isVerb = token.is("INSERT", "REPLACE", "DELETE")
                     || token.is("UPDATE") && !statement.at(i - 1).is("KEY", "ON");
             if (isVerb && tableAt(statement, target(statement, i)) instanceof Name name) {
                 table(name, statement)
-                        .fail(new Value.Unknown(
+                        .fail(new SqlValue.Unknown(
                                 statement.place(token.line()), "the statement before this one lacks its semicolon"));
             }
         }
@@ -166,7 +166,7 @@ public final class SqlServer {
 
     /// Returns the wanted table whose name is at a position, or null.
     private @Nullable Name tableAt(Statement statement, int position) {
-        Token token = statement.at(position);
+        SqlToken token = statement.at(position);
         if (!token.isName() || !(wanted.get(token.folded()) instanceof WantedTable table)) {
             return null;
         }
@@ -219,8 +219,8 @@ public final class SqlServer {
         return table;
     }
 
-    private Evaluator evaluator(ParsedStatement parsed) {
-        return new Evaluator(parsed, session, this::readable, null, 0);
+    private SqlEvaluator evaluator(ParsedStatement parsed) {
+        return new SqlEvaluator(parsed, session, this::readable, null, 0);
     }
 
     private SqlTable readable(SQLName given) {
@@ -242,7 +242,7 @@ public final class SqlServer {
     }
 
     /// Parses a statement and runs it. A failure spoils the table.
-    private void runOn(SqlTable table, Statement statement, Consumer<Evaluator> work) {
+    private void runOn(SqlTable table, Statement statement, Consumer<SqlEvaluator> work) {
         try {
             if (table.origin != Origin.FOREIGN && table.failure == null) {
                 work.accept(evaluator(new ParsedStatement("", statement, session)));
@@ -332,12 +332,13 @@ public final class SqlServer {
                 && existing.origin != Origin.ASSUMED
                 && !statement.at(2).is("REPLACE")) {
             if (!statement.has("EXISTS")) {
-                existing.fail(new Value.Unknown(statement.place(), "the table exists already: drop it first"));
+                existing.fail(new SqlValue.Unknown(statement.place(), "the table exists already: drop it first"));
             }
             return;
         }
         if (existing != null && !existing.rows().isEmpty() && existing.origin == Origin.ASSUMED) {
-            existing.fail(new Value.Unknown(statement.place(), "the table is filled before this: reorder the scripts"));
+            existing.fail(
+                    new SqlValue.Unknown(statement.place(), "the table is filled before this: reorder the scripts"));
             return;
         }
         boolean isOwn = name.table().isDescribedBy(statement) || statement.has("LIKE", "SELECT");
@@ -362,7 +363,7 @@ public final class SqlServer {
     private List<Name> mentionedInStrings(Statement statement) {
         List<Name> names = mentioned(statement);
         statement.tokens().stream()
-                .filter(Token::isLiteral)
+                .filter(SqlToken::isLiteral)
                 .flatMap(token -> Stream.of(token.folded().split("\\W+")))
                 .filter(wanted::containsKey)
                 .forEach(word -> names.add(new Name(session.database, Objects.requireNonNull(wanted.get(word)))));
@@ -384,7 +385,7 @@ public final class SqlServer {
         if (routines.isEmpty() || statement.at(0).is("LOCK")) {
             return;
         }
-        for (Token token : statement.tokens()) {
+        for (SqlToken token : statement.tokens()) {
             if (token.isName() && routines.get(token.folded()) instanceof Set<Name> names) {
                 List<Name> existing =
                         names.stream().filter(name -> find(name) != null).toList();

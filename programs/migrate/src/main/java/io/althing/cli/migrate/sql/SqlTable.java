@@ -30,10 +30,10 @@ final class SqlTable {
 
     final Origin origin;
     final Collation collation;
-    final Map<String, Column> columns = new LinkedHashMap<>();
+    final Map<String, SqlColumn> columns = new LinkedHashMap<>();
 
     /// The first statement for this table that could not be run. The rows are worthless after it.
-    Value.@Nullable Unknown failure;
+    SqlValue.@Nullable Unknown failure;
 
     private final Set<TableRow> rows = new LinkedHashSet<>();
     private final Map<List<KeyPart>, Map<List<String>, TableRow>> keys = new LinkedHashMap<>();
@@ -47,17 +47,17 @@ final class SqlTable {
         this.collation = collation;
     }
 
-    void fail(Value.Unknown reason) {
+    void fail(SqlValue.Unknown reason) {
         if (failure == null && origin != Origin.FOREIGN) {
             failure = reason;
         }
     }
 
-    Column column(String name) {
+    SqlColumn column(String name) {
         if (origin == Origin.ASSUMED) {
-            return columns.computeIfAbsent(name, _ -> new Column(name, "longtext", 0, collation, true, false, null));
+            return columns.computeIfAbsent(name, _ -> new SqlColumn(name, "longtext", 0, collation, true, false, null));
         }
-        if (columns.get(name) instanceof Column column) {
+        if (columns.get(name) instanceof SqlColumn column) {
             return column;
         }
         throw new Unsupported("the table has no column " + name + ": correct the name");
@@ -95,8 +95,8 @@ final class SqlTable {
     private @Nullable List<String> key(List<KeyPart> parts, TableRow row) {
         List<String> key = new ArrayList<>();
         for (KeyPart part : parts) {
-            Value value = row.value(part.column());
-            if (value instanceof Value.Null) {
+            SqlValue value = row.value(part.column());
+            if (value instanceof SqlValue.Null) {
                 return null;
             }
             String whole = column(part.column()).key(value);
@@ -131,8 +131,8 @@ final class SqlTable {
                 index.put(key, row);
             }
         });
-        for (Column column : columns.values()) {
-            if (column.isGenerated() && row.value(column.name()) instanceof Value.Decimal(var id)) {
+        for (SqlColumn column : columns.values()) {
+            if (column.isGenerated() && row.value(column.name()) instanceof SqlValue.Decimal(var id)) {
                 continueIdsAt(id.longValue() + 1);
             }
         }
@@ -148,12 +148,12 @@ final class SqlTable {
         nextId = Math.max(nextId, id);
     }
 
-    Value generateId() {
+    SqlValue generateId() {
         if (!mayHaveSkippedIds) {
-            return Value.of(nextId++);
+            return SqlValue.of(nextId++);
         }
         firstEstimatedId = Math.min(firstEstimatedId, nextId);
-        return new Value.EstimatedId(nextId++);
+        return new SqlValue.EstimatedId(nextId++);
     }
 
     /// Notes that the next ids depend on the version and the settings of the server.
@@ -162,7 +162,7 @@ final class SqlTable {
     }
 
     /// Fails for an explicit id that a row with an estimated id may have.
-    void requireCertain(Value id) {
+    void requireCertain(SqlValue id) {
         if (id.asNumber().longValue() >= firstEstimatedId) {
             throw new Unsupported(UNCERTAIN_IDS);
         }

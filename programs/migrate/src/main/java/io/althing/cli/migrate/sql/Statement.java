@@ -5,11 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// The tokens of one statement, or of a part of it. There is at least one token.
-record Statement(Path file, List<Token> tokens) {
-    private static final Token END = new Token(Token.Kind.SYMBOL, "", 0);
+record Statement(Path file, List<SqlToken> tokens) {
+    private static final SqlToken END = new SqlToken(SqlToken.Kind.SYMBOL, "", 0);
 
     /// Returns a token, or an empty symbol for a position outside the statement.
-    Token at(int position) {
+    SqlToken at(int position) {
         return position >= 0 && position < tokens.size() ? tokens.get(position) : END;
     }
 

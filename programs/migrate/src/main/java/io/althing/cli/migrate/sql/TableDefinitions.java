@@ -32,7 +32,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// Runs `CREATE TABLE`, `ALTER TABLE` or `CREATE INDEX` for one table.
-record TableDefinitions(SqlTable table, ParsedStatement parsed, Evaluator evaluator) {
+record TableDefinitions(SqlTable table, ParsedStatement parsed, SqlEvaluator evaluator) {
     private static final Pattern NEXT_ID = Pattern.compile("(?i)\\bAUTO_INCREMENT[ =]+(\\d{1,18})");
 
     void run() {
@@ -99,19 +99,19 @@ record TableDefinitions(SqlTable table, ParsedStatement parsed, Evaluator evalua
         for (Statement part : parsed.statement().split()) {
             int last = part.tokens().size() - 1;
             boolean isFirst = part.at(last).is("FIRST");
-            Token subject = part.at(part.skip(part.indexOf("ADD", "MODIFY") + 1, "COLUMN", "IF", "NOT", "EXISTS"));
+            SqlToken subject = part.at(part.skip(part.indexOf("ADD", "MODIFY") + 1, "COLUMN", "IF", "NOT", "EXISTS"));
             if (subject.folded().equals(column) && (isFirst || part.at(last - 1).is("AFTER"))) {
-                Column moved = table.column(column);
+                SqlColumn moved = table.column(column);
                 String after =
                         isFirst ? "" : table.column(part.at(last).folded()).name();
-                List<Column> others = table.columns.values().stream()
+                List<SqlColumn> others = table.columns.values().stream()
                         .filter(each -> !each.name().equals(column))
                         .toList();
                 table.columns.clear();
                 if (isFirst) {
                     table.columns.put(column, moved);
                 }
-                for (Column other : others) {
+                for (SqlColumn other : others) {
                     table.columns.put(other.name(), other);
                     if (other.name().equals(after)) {
                         table.columns.put(column, moved);
@@ -134,7 +134,7 @@ record TableDefinitions(SqlTable table, ParsedStatement parsed, Evaluator evalua
         List<SQLExpr> arguments = definition.getDataType().getArguments();
         var constraints = definition.getConstraints();
         boolean isPrimary = constraints.stream().anyMatch(SQLColumnPrimaryKey.class::isInstance);
-        var column = new Column(
+        var column = new SqlColumn(
                 name,
                 definition.getDataType().getName().toLowerCase(Locale.ROOT),
                 !arguments.isEmpty() && arguments.getFirst() instanceof SQLIntegerExpr length

@@ -1,6 +1,6 @@
 package io.althing.cli.migrate.sql;
 
-import static io.althing.cli.migrate.sql.Value.Null.NULL;
+import static io.althing.cli.migrate.sql.SqlValue.Null.NULL;
 
 import java.io.IOException;
 import java.util.HashMap;
@@ -10,11 +10,11 @@ import java.util.Map;
 /// A row of a table, after all scripts have run. A column that the table lacks reads as NULL.
 public final class TableRow {
     /// The values by the names of their columns in lower case.
-    final Map<String, Value> values;
+    final Map<String, SqlValue> values;
 
     private final String place;
 
-    TableRow(Map<String, Value> values, String place) {
+    TableRow(Map<String, SqlValue> values, String place) {
         this.values = new HashMap<>(values);
         this.place = place;
     }
@@ -24,7 +24,7 @@ public final class TableRow {
         return place;
     }
 
-    Value value(String column) {
+    SqlValue value(String column) {
         return values.getOrDefault(column.toLowerCase(Locale.ROOT), NULL);
     }
 
@@ -52,13 +52,13 @@ public final class TableRow {
 
     /// Returns a number that orders the rows as their ids do. It need not be the id itself.
     public long rank() throws IOException {
-        return value("id") instanceof Value.EstimatedId(var id) ? id : number("id");
+        return value("id") instanceof SqlValue.EstimatedId(var id) ? id : number("id");
     }
 
     /// Estimates the memory of the row.
     long sizeBytes() {
         return values.values().stream()
-                .mapToLong(each -> 64L + (each instanceof Value.Text(var text) ? text.length() : 0))
+                .mapToLong(each -> 64L + (each instanceof SqlValue.Text(var text) ? text.length() : 0))
                 .sum();
     }
 }

@@ -28,7 +28,7 @@ final class Unsupported extends RuntimeException {
     /// Returns this failure as a value.
     ///
     /// @param currentPlace is used if the failure has no place of its own
-    Value.Unknown at(String currentPlace) {
-        return new Value.Unknown(place.isEmpty() ? currentPlace : place, String.valueOf(getMessage()));
+    SqlValue.Unknown at(String currentPlace) {
+        return new SqlValue.Unknown(place.isEmpty() ? currentPlace : place, String.valueOf(getMessage()));
     }
 }

@@ -1,7 +1,7 @@
 package io.althing.cli.migrate.sql;
 
 import static io.althing.cli.migrate.sql.ParsedStatement.name;
-import static io.althing.cli.migrate.sql.Value.Null.NULL;
+import static io.althing.cli.migrate.sql.SqlValue.Null.NULL;
 
 import com.alibaba.druid.sql.ast.SQLExpr;
 import com.alibaba.druid.sql.ast.SQLName;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param tables returns the table with a name, or throws [Unsupported]
 /// @param scope the row whose columns an expression can name; null if there is none
-record Evaluator(
+record SqlEvaluator(
         ParsedStatement parsed,
         Session session,
         Function<SQLName, SqlTable> tables,
@@ -52,12 +52,12 @@ record Evaluator(
             TableRow row,
             @Nullable TableRow inserted) {}
 
-    Evaluator in(Scope inner) {
-        return new Evaluator(parsed, session, tables, inner, depth);
+    SqlEvaluator in(Scope inner) {
+        return new SqlEvaluator(parsed, session, tables, inner, depth);
     }
 
     /// Computes a value that may never be used, and so postpones a failure.
-    Value valueOrUnknown(SQLExpr expression) {
+    SqlValue valueOrUnknown(SQLExpr expression) {
         try {
             return value(expression);
         } catch (Unsupported e) {
@@ -70,28 +70,28 @@ record Evaluator(
         return condition == null || isTrue(value(condition));
     }
 
-    private static boolean isTrue(Value value) {
+    private static boolean isTrue(SqlValue value) {
         return value.asNumber().signum() != 0;
     }
 
-    private Value value(SQLExpr expression) {
+    private SqlValue value(SQLExpr expression) {
         if (depth > DEPTH_MAX) {
             throw Unsupported.feature("an expression with more than " + DEPTH_MAX + " operators");
         }
-        var inner = new Evaluator(parsed, session, tables, scope, depth + 1);
+        var inner = new SqlEvaluator(parsed, session, tables, scope, depth + 1);
         return switch (expression) {
             case SQLCharExpr placeholder -> parsed.literal(placeholder);
             case SQLNullExpr _ -> NULL;
-            case SQLBooleanExpr truth -> Value.of(truth.getBooleanValue());
+            case SQLBooleanExpr truth -> SqlValue.of(truth.getBooleanValue());
             case SQLIntegerExpr integer ->
-                new Value.Decimal(new BigDecimal(integer.getNumber().toString()));
+                new SqlValue.Decimal(new BigDecimal(integer.getNumber().toString()));
             case SQLName column -> scopeOf(column).row().value(column(column).name());
             case SQLBinaryOpExpr operation -> inner.operation(operation);
             case SQLNotExpr not -> not(inner.value(not.getExpr()));
             case SQLInListExpr in -> inner.in(in);
             case SQLMethodInvokeExpr call -> inner.call(call);
             case SQLExistsExpr exists ->
-                Value.of(inner.select(exists.getSubQuery()).isEmpty() == exists.isNot());
+                SqlValue.of(inner.select(exists.getSubQuery()).isEmpty() == exists.isNot());
             case SQLQueryExpr query -> single(inner.select(query.getSubQuery()));
             default -> throw Unsupported.feature("an expression of this kind");
         };
@@ -106,24 +106,24 @@ record Evaluator(
         return scope;
     }
 
-    private Column column(SQLName column) {
+    private SqlColumn column(SQLName column) {
         return scopeOf(column).table().column(name(column));
     }
 
-    private static Value not(Value value) {
-        return value instanceof Value.Null ? value : Value.of(!isTrue(value));
+    private static SqlValue not(SqlValue value) {
+        return value instanceof SqlValue.Null ? value : SqlValue.of(!isTrue(value));
     }
 
-    private Value in(SQLInListExpr in) {
-        Value result = Value.of(false);
+    private SqlValue in(SQLInListExpr in) {
+        SqlValue result = SqlValue.of(false);
         for (SQLExpr candidate : in.getTargetList()) {
-            Value isEqual = compare(in.getExpr(), candidate, order -> order == 0, false);
-            result = isTrue(result) || !isTrue(isEqual) && !(isEqual instanceof Value.Null) ? result : isEqual;
+            SqlValue isEqual = compare(in.getExpr(), candidate, order -> order == 0, false);
+            result = isTrue(result) || !isTrue(isEqual) && !(isEqual instanceof SqlValue.Null) ? result : isEqual;
         }
         return in.isNot() ? not(result) : result;
     }
 
-    private Value operation(SQLBinaryOpExpr operation) {
+    private SqlValue operation(SQLBinaryOpExpr operation) {
         SQLExpr left = operation.getLeft();
         SQLExpr right = operation.getRight();
         SQLBinaryOperator operator = operation.getOperator();
@@ -139,19 +139,19 @@ record Evaluator(
             case Like -> like(left, right);
             case NotLike -> not(like(left, right));
             case Is, IsNot -> {
-                Value value = value(left);
-                if (!(right instanceof SQLNullExpr) || value instanceof Value.Unknown) {
+                SqlValue value = value(left);
+                if (!(right instanceof SQLNullExpr) || value instanceof SqlValue.Unknown) {
                     throw Unsupported.feature("this use of IS");
                 }
-                yield Value.of((value instanceof Value.Null) == (operator == SQLBinaryOperator.Is));
+                yield SqlValue.of((value instanceof SqlValue.Null) == (operator == SQLBinaryOperator.Is));
             }
             case Add, Subtract -> {
-                Value first = value(left);
-                Value second = value(right);
+                SqlValue first = value(left);
+                SqlValue second = value(right);
                 BigDecimal sign = operator == SQLBinaryOperator.Add ? BigDecimal.ONE : BigDecimal.ONE.negate();
-                yield first instanceof Value.Null || second instanceof Value.Null
+                yield first instanceof SqlValue.Null || second instanceof SqlValue.Null
                         ? NULL
-                        : new Value.Decimal(
+                        : new SqlValue.Decimal(
                                 first.asNumber().add(second.asNumber().multiply(sign)));
             }
             default -> throw Unsupported.feature("the operator " + operator.name);
@@ -161,7 +161,7 @@ record Evaluator(
     /// Computes AND or OR.
     ///
     /// @param decisive the value of one side that decides the result
-    private Value logical(SQLExpr left, SQLExpr right, boolean decisive) {
+    private SqlValue logical(SQLExpr left, SQLExpr right, boolean decisive) {
         if (decisive
                 && session.hasMode("PIPES_AS_CONCAT|ANSI")
                 && parsed.statement().has("||")) {
@@ -169,33 +169,33 @@ record Evaluator(
         }
         boolean hasNull = false;
         for (SQLExpr side : List.of(left, right)) {
-            Value value = value(side);
-            hasNull |= value instanceof Value.Null;
-            if (!(value instanceof Value.Null) && isTrue(value) == decisive) {
-                return Value.of(decisive);
+            SqlValue value = value(side);
+            hasNull |= value instanceof SqlValue.Null;
+            if (!(value instanceof SqlValue.Null) && isTrue(value) == decisive) {
+                return SqlValue.of(decisive);
             }
         }
-        return hasNull ? NULL : Value.of(!decisive);
+        return hasNull ? NULL : SqlValue.of(!decisive);
     }
 
-    private Value compare(SQLExpr left, SQLExpr right, IntPredicate test, boolean isOrdered) {
-        Value first = value(left);
-        Value second = value(right);
-        if (first instanceof Value.Null || second instanceof Value.Null) {
+    private SqlValue compare(SQLExpr left, SQLExpr right, IntPredicate test, boolean isOrdered) {
+        SqlValue first = value(left);
+        SqlValue second = value(right);
+        if (first instanceof SqlValue.Null || second instanceof SqlValue.Null) {
             return NULL;
         }
         if (isNumber(first) || isNumber(second)) {
-            return Value.of(test.test(first.asNumber().compareTo(second.asNumber())));
+            return SqlValue.of(test.test(first.asNumber().compareTo(second.asNumber())));
         }
         if (isOrdered) {
             throw Unsupported.feature("a comparison of texts by their order");
         }
         Collation collation = collation(left, right);
-        return Value.of(test.test(collation.key(first.asText()).equals(collation.key(second.asText())) ? 0 : 1));
+        return SqlValue.of(test.test(collation.key(first.asText()).equals(collation.key(second.asText())) ? 0 : 1));
     }
 
-    private static boolean isNumber(Value value) {
-        return value instanceof Value.Decimal || value instanceof Value.EstimatedId;
+    private static boolean isNumber(SqlValue value) {
+        return value instanceof SqlValue.Decimal || value instanceof SqlValue.EstimatedId;
     }
 
     /// Returns the collation of the column that a comparison has.
@@ -206,10 +206,10 @@ record Evaluator(
         throw Unsupported.feature("a comparison of texts without a column");
     }
 
-    private Value like(SQLExpr left, SQLExpr right) {
-        Value text = value(left);
-        Value given = value(right);
-        if (text instanceof Value.Null || given instanceof Value.Null) {
+    private SqlValue like(SQLExpr left, SQLExpr right) {
+        SqlValue text = value(left);
+        SqlValue given = value(right);
+        if (text instanceof SqlValue.Null || given instanceof SqlValue.Null) {
             return NULL;
         }
         Collation collation = collation(left, right);
@@ -220,10 +220,10 @@ record Evaluator(
             throw Unsupported.feature("this pattern of LIKE");
         }
         String regex = Pattern.quote(pattern).replace("%", "\\E.*\\Q").replace("_", "\\E.\\Q");
-        return Value.of(collation.folded(text.asText()).matches("(?s)" + regex));
+        return SqlValue.of(collation.folded(text.asText()).matches("(?s)" + regex));
     }
 
-    private Value call(SQLMethodInvokeExpr call) {
+    private SqlValue call(SQLMethodInvokeExpr call) {
         String function = call.getMethodName().toUpperCase(Locale.ROOT);
         List<SQLExpr> arguments = call.getArguments();
         if (function.equals("VALUES")
@@ -242,7 +242,7 @@ record Evaluator(
         return SqlFunctions.call(function, arguments.stream().map(this::value).toList());
     }
 
-    private static Value single(List<List<Value>> rows) {
+    private static SqlValue single(List<List<SqlValue>> rows) {
         if (rows.size() > 1 || !rows.isEmpty() && rows.getFirst().size() > 1) {
             throw new Unsupported("a subquery returns several values: correct it");
         }
@@ -250,13 +250,13 @@ record Evaluator(
     }
 
     /// Runs a query that filters the rows of at most one table.
-    List<List<Value>> select(SQLSelect select) {
+    List<List<SqlValue>> select(SQLSelect select) {
         if (!(select.getQuery() instanceof SQLSelectQueryBlock query)
                 || parsed.statement().has("GROUP", "HAVING", "LIMIT", "DISTINCT", "WITH", "ORDER", "OVER")
                 || parsed.statement().has("COUNT", "MAX", "MIN", "SUM", "AVG", "GROUP_CONCAT")) {
             throw Unsupported.feature("a query of this kind");
         }
-        List<Evaluator> candidates = List.of(this);
+        List<SqlEvaluator> candidates = List.of(this);
         if (query.getFrom() instanceof SQLExprTableSource from
                 && !name(from.getExpr()).equals("dual")) {
             SqlTable table = tables.apply(from.getName());
@@ -266,8 +266,8 @@ record Evaluator(
         } else if (query.getFrom() != null && !(query.getFrom() instanceof SQLExprTableSource)) {
             throw Unsupported.feature("a query of several tables");
         }
-        List<List<Value>> rows = new ArrayList<>();
-        for (Evaluator candidate : candidates) {
+        List<List<SqlValue>> rows = new ArrayList<>();
+        for (SqlEvaluator candidate : candidates) {
             if (candidate.holds(query.getWhere())) {
                 rows.add(query.getSelectList().stream()
                         .map(item -> candidate.valueOrUnknown(item.getExpr()))

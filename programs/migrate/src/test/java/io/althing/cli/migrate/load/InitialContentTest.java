@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class InitialDataTest {
+class InitialContentTest {
     private static final String A = "default/g/default/default/a";
 
     /// It has four lines, and uses a collation that only MySQL 8 has.
@@ -42,12 +42,12 @@ class InitialDataTest {
         return Files.writeString(folder.resolve(name), text);
     }
 
-    private static InitialData read(Object... values) throws IOException {
-        return InitialData.read(
+    private static InitialContent read(Object... values) throws IOException {
+        return InitialContent.read(
                 Stream.of(values)
                         .map(each -> InitialPath.parse(each.toString()))
                         .toList(),
-                new InitialData.Names("default", "default", "default"));
+                new InitialContent.Names("default", "default", "default"));
     }
 
     private static Map<String, MigratedConfig> configs(Object... values) throws IOException {

@@ -1,6 +1,6 @@
 package io.althing.cli.migrate.sql;
 
-import static io.althing.cli.migrate.sql.Value.Null.NULL;
+import static io.althing.cli.migrate.sql.SqlValue.Null.NULL;
 
 import java.math.BigDecimal;
 import java.math.RoundingMode;
@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
 /// @param type the name of the data type in lower case
 /// @param length the number in parentheses after the type; 0 if there is none
 /// @param fallback the default value; null if the column has none
-record Column(
+record SqlColumn(
         String name,
         String type,
         int length,
         Collation collation,
         boolean isNullable,
         boolean isGenerated,
-        @Nullable Value fallback) {
+        @Nullable SqlValue fallback) {
 
     private boolean isText() {
         return type.matches("n?(var)?char|(tiny|medium|long)?(text|blob)|json");
@@ -31,39 +31,39 @@ record Column(
     }
 
     /// Returns the value of this column in a new row that does not name it.
-    Value omitted(boolean isStrict, String place) {
+    SqlValue omitted(boolean isStrict, String place) {
         return stored(fallback == null ? NULL : fallback, isStrict, place);
     }
 
     /// Converts a value to the type of this column. If MySQL would reject the value or cut it, the
     /// result is unknown.
-    Value stored(Value value, boolean isStrict, String place) {
+    SqlValue stored(SqlValue value, boolean isStrict, String place) {
         try {
-            if (value instanceof Value.Null && !isNullable) {
+            if (value instanceof SqlValue.Null && !isNullable) {
                 if (isStrict) {
                     throw new Unsupported("the column " + name + " needs a value: give one");
                 }
-                return isText() ? new Value.Text("") : Value.of(0);
+                return isText() ? new SqlValue.Text("") : SqlValue.of(0);
             }
-            if (value instanceof Value.Null || value instanceof Value.Unknown) {
+            if (value instanceof SqlValue.Null || value instanceof SqlValue.Unknown) {
                 return value;
             }
             if (isText()) {
-                return new Value.Text(text(value));
+                return new SqlValue.Text(text(value));
             }
             if (!isInteger()) {
                 throw Unsupported.feature("the type " + type + " of the column " + name);
             }
-            return new Value.Decimal(integer(value));
+            return new SqlValue.Decimal(integer(value));
         } catch (Unsupported e) {
             return e.at(place);
         }
     }
 
-    private BigDecimal integer(Value value) {
+    private BigDecimal integer(SqlValue value) {
         // A column of bits takes the bytes of a string, as mysqldump writes them.
-        Value number = type.equals("bit") && !(value instanceof Value.Decimal)
-                ? new Value.Binary(value instanceof Value.Binary(var bytes, var _) ? bytes : value.asText(), true)
+        SqlValue number = type.equals("bit") && !(value instanceof SqlValue.Decimal)
+                ? new SqlValue.Binary(value instanceof SqlValue.Binary(var bytes, var _) ? bytes : value.asText(), true)
                 : value;
         BigDecimal integer = number.asNumber().setScale(0, RoundingMode.HALF_UP);
         if (integer.toBigInteger().bitLength() > (type.equals("bit") ? Math.max(1, length) : Long.SIZE - 1)) {
@@ -72,9 +72,9 @@ record Column(
         return integer;
     }
 
-    private String text(Value value) {
+    private String text(SqlValue value) {
         Encoding encoding = type.endsWith("blob") ? Encoding.DEFAULT : collation.encoding();
-        String text = value instanceof Value.Binary(var bytes, var _)
+        String text = value instanceof SqlValue.Binary(var bytes, var _)
                 ? encoding.decode(bytes)
                 : encoding.require(value.asText());
         text = type.equals("char") ? text.replaceFirst("(?<! ) ++\\z", "") : text;
@@ -91,7 +91,7 @@ record Column(
     }
 
     /// Returns a form of a stored value that is the same for all values that compare as equal.
-    String key(Value value) {
-        return value instanceof Value.EstimatedId(var id) ? Long.toString(id) : collation.key(value.asText());
+    String key(SqlValue value) {
+        return value instanceof SqlValue.EstimatedId(var id) ? Long.toString(id) : collation.key(value.asText());
     }
 }

@@ -22,7 +22,7 @@ import java.util.Map;
 /// All data that the files of `--init` have. Equal files always give equal data in the same order.
 ///
 /// @param notes one line for each kind of data that is not loaded
-public record InitialData(List<InitialItem> items, List<TopicList.Topic> topics, List<String> notes) {
+public record InitialContent(List<InitialItem> items, List<TopicList.Topic> topics, List<String> notes) {
     /// The most bytes of the files that are read whole, and of the rows of the dumps.
     public static final int BYTES_MAX = 32 << 20;
 
@@ -32,7 +32,7 @@ public record InitialData(List<InitialItem> items, List<TopicList.Topic> topics,
     /// Reads the dumps, and then the other files in their order.
     ///
     /// @throws IOException if a file is bad; the message has its name, and its line if it has lines
-    public static InitialData read(List<InitialPath> paths, Names names) throws IOException {
+    public static InitialContent read(List<InitialPath> paths, Names names) throws IOException {
         var reader = new Reader(names);
         Map<InitialPath, List<InitialFile>> files = new LinkedHashMap<>();
         for (InitialPath path : paths) {
@@ -133,7 +133,7 @@ public record InitialData(List<InitialItem> items, List<TopicList.Topic> topics,
             }
         }
 
-        InitialData result() throws IOException {
+        InitialContent result() throws IOException {
             List<InitialItem> items = new ArrayList<>(nacos.items(names.nacosOrganisation()));
             Map<ByteString, String> places = new LinkedHashMap<>();
             items.forEach(each -> places.put(each.item().getName(), each.place()));
@@ -145,7 +145,7 @@ public record InitialData(List<InitialItem> items, List<TopicList.Topic> topics,
                 items.add(each);
             }
             items.addAll(keys.values());
-            return new InitialData(List.copyOf(items), List.copyOf(topics.values()), inventory.notes());
+            return new InitialContent(List.copyOf(items), List.copyOf(topics.values()), inventory.notes());
         }
     }
 }

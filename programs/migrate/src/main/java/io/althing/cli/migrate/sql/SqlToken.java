@@ -6,7 +6,7 @@ import java.util.Locale;
 ///
 /// @param text a word or a symbol; a name without its quotes; a variable with its `@`; or the bytes
 ///     of a literal without quotes and escapes, one character for each byte
-record Token(Kind kind, String text, int line) {
+record SqlToken(Kind kind, String text, int line) {
     enum Kind {
         /// A keyword, a name without quotes, or a number.
         WORD,

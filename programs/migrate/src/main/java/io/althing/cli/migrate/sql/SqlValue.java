@@ -7,39 +7,39 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
 /// The value of an expression or of a column.
-sealed interface Value {
-    enum Null implements Value {
+sealed interface SqlValue {
+    enum Null implements SqlValue {
         NULL
     }
 
-    record Text(String text) implements Value {}
+    record Text(String text) implements SqlValue {}
 
     /// A string of bytes.
     ///
     /// @param bytes one character for each byte
     /// @param isNumeric whether it is a literal such as `0x01`, which can also stand for a number
-    record Binary(String bytes, boolean isNumeric) implements Value {
+    record Binary(String bytes, boolean isNumeric) implements SqlValue {
         byte[] array() {
             return bytes.getBytes(StandardCharsets.ISO_8859_1);
         }
     }
 
-    record Decimal(BigDecimal number) implements Value {}
+    record Decimal(BigDecimal number) implements SqlValue {}
 
     /// A value that the model cannot compute, such as `NOW()`. It is an error only to use it.
     ///
     /// @param place the file and the line that have set it
-    record Unknown(String place, String reason) implements Value {}
+    record Unknown(String place, String reason) implements SqlValue {}
 
     /// A generated id after a statement with which InnoDB may have skipped ids. Its order among the
     /// other ids is right, but the real number can be higher.
-    record EstimatedId(long id) implements Value {}
+    record EstimatedId(long id) implements SqlValue {}
 
-    static Value of(long number) {
+    static SqlValue of(long number) {
         return new Decimal(BigDecimal.valueOf(number));
     }
 
-    static Value of(boolean truth) {
+    static SqlValue of(boolean truth) {
         return of(truth ? 1 : 0);
     }
 
