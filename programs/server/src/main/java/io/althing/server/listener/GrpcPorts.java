@@ -7,7 +7,7 @@ import io.althing.platform.usage.UsageInterceptor;
 import io.althing.server.config.ServerConfig;
 import io.althing.server.limit.ConnectionLimits;
 import io.althing.server.limit.InboundBudget;
-import io.althing.server.proxy.ForwardedCalls;
+import io.althing.server.proxy.ForwardedCallInterceptor;
 import io.althing.server.telemetry.GrpcMetrics;
 import io.althing.server.telemetry.Tracing;
 import io.althing.server.tls.ClientTls;
@@ -136,7 +136,7 @@ record GrpcPorts(
             builder.addStreamTracerFactory(tracing);
         }
         if (!config.clients().proxies().forwarded().networks().isEmpty()) {
-            builder.intercept(new ForwardedCalls());
+            builder.intercept(new ForwardedCallInterceptor());
         }
         MemoryPool work = protocols.context().member().memory(HeapShare.WORK);
         services.forEach(service -> builder.addService(CountedRequests.of(service, work)));

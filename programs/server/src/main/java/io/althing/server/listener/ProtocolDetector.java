@@ -8,7 +8,7 @@ import io.althing.platform.usage.UsageInterceptor;
 import io.althing.server.limit.ConnectionLimits;
 import io.althing.server.limit.FlowControl;
 import io.althing.server.limit.GrpcMemory;
-import io.althing.server.proxy.ForwardedCalls;
+import io.althing.server.proxy.ForwardedCallInterceptor;
 import io.althing.server.proxy.TrustedProxies;
 import io.althing.server.tls.ClientTls;
 import io.althing.store.data.Limit;
@@ -115,7 +115,7 @@ record ProtocolDetector(
             @Override
             public Attributes transportReady(Attributes connection) {
                 return connection.get(CHANNEL) instanceof Channel channel
-                        ? ForwardedCalls.describe(connection, channel)
+                        ? ForwardedCallInterceptor.describe(connection, channel)
                         : connection;
             }
         };

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Puts the real client into the attributes of gRPC connections and calls. As an interceptor, it
 /// must run before all others.
-public final class ForwardedCalls implements ServerInterceptor {
+public final class ForwardedCallInterceptor implements ServerInterceptor {
     private static final Attributes.Key<Forwarder> FORWARDER = Attributes.Key.create("althing-forwarder");
 
     /// Returns the attributes of a new gRPC connection, with what is known about its proxy.
