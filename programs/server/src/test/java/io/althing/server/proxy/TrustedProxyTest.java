@@ -202,6 +202,7 @@ class TrustedProxyTest {
 
     @Test
     void theFirstPortOfEveryProtocolKnowsTheClientBehindABalancer() throws Exception {
+        String listClients = request("POST /ui/clients", "{}", "Content-Type: application/json");
         int number = 100;
         for (ProtocolModule module : ProtocolModules.installed()) {
             if (!server.protocolAddresses(module.name()).isEmpty()) {
@@ -210,7 +211,7 @@ class TrustedProxyTest {
                 String listed = "";
                 for (int i = 0; i < 100 && !listed.contains(client); i++) {
                     try (Socket _ = connect(port(module.name()), from(client))) {
-                        listed = once(clientPort(), "", request("POST /ui/clients", "{}", "Content-Type: application/json"));
+                        listed = once(clientPort(), "", listClients);
                     }
                 }
                 assertThat(listed).contains("\"protocol\":\"" + module.name() + "\",\"address\":\"" + client + "\"");

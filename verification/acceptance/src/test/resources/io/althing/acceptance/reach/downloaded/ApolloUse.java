@@ -37,7 +37,8 @@ public final class ApolloUse implements ClientUse {
         String base = urls.get(attempts++ % urls.size());
         String namespace =
                 base + "/openapi/v1/envs/default/apps/" + target.name() + "/clusters/default/namespaces/application";
-        send("PUT", namespace + "/items/key?createIfNotExists=true", "{\"key\": \"key\", \"value\": \"" + value + "\"}");
+        String item = "{\"key\": \"key\", \"value\": \"" + value + "\"}";
+        send("PUT", namespace + "/items/key?createIfNotExists=true", item);
         send("POST", namespace + "/releases", "{\"releaseTitle\": \"" + value + "\"}");
         Target.expect(value, () -> ConfigService.getAppConfig().getProperty("key", "its default value"));
         target.dial(

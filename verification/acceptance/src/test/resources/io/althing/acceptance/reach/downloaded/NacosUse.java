@@ -15,7 +15,8 @@ public final class NacosUse implements ClientUse {
     public void run(Target target, String value) throws Exception {
         if (services == null) {
             var settings = new Properties();
-            settings.put("serverAddr", String.join(",", target.isHttpProxy() ? target.urls(8848, "") : target.addresses(8848)));
+            var servers = target.isHttpProxy() ? target.urls(8848, "") : target.addresses(8848);
+            settings.put("serverAddr", String.join(",", servers));
             if (target.isHttpProxy()) {
                 settings.put("contextPath", "/registry");
             }

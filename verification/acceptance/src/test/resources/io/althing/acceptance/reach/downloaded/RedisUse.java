@@ -38,8 +38,9 @@ public final class RedisUse implements ClientUse {
         if (usesSentinels) {
             try (var sentinel = new Jedis(addresses.get(attempts++ % addresses.size()), SETTINGS)) {
                 List<String> master = sentinel.sentinelGetMasterAddrByName(MASTER);
-                target.dial(List.of(Target.socket(master.get(0) + ":" + master.get(1))), false);
-                List<InetSocketAddress> all = new ArrayList<>(List.of(Target.socket(master.get(0) + ":" + master.get(1))));
+                List<InetSocketAddress> all = new ArrayList<>();
+                all.add(Target.socket(master.get(0) + ":" + master.get(1)));
+                target.dial(all, false);
                 sentinel.sentinelSentinels(MASTER).stream()
                         .map(each -> Target.socket(each.get("ip") + ":" + each.get("port")))
                         .forEach(all::add);
