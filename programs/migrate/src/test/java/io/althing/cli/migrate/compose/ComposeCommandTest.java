@@ -203,7 +203,8 @@ class ComposeCommandTest {
                   two: {build: {context: ./built}}
                 """, "--init", "dev/shop=" + loose);
         expect("althing.command", """
-                [--protocols=nacos, --init=/init/config.sql, --init=/init/2/config.sql, --init=dev/shop=/init/files]""");
+                [--protocols=nacos, --init=/init/config.sql, --init=/init/2/config.sql,
+                 --init=dev/shop=/init/files]""");
         expect("althing.volumes", """
                 - althing-data:/var/lib/althing
                 - {type: bind, source: ./mounted/config.sql, target: /init/config.sql, read_only: true}
@@ -217,8 +218,10 @@ class ComposeCommandTest {
         convert("""
                 services:
                   names: {image: rocketmq, network_mode: host, command: [sh, mqnamesrv]}
-                  broker: {image: rocketmq, network_mode: host, command: sh mqbroker, volumes: ["./broker.conf:/b.conf"]}
-                  tc: {image: seata-server, network_mode: host, environment: [TZ, SEATA_IP=192.168.7.7, SEATA_PORT=8092]}
+                  broker: {image: rocketmq, network_mode: host, command: sh mqbroker,
+                    volumes: ["./broker.conf:/b.conf"]}
+                  tc: {image: seata-server, network_mode: host,
+                    environment: [TZ, SEATA_IP=192.168.7.7, SEATA_PORT=8092]}
                   cache: {image: "redis:7", network_mode: host, command: redis-server --requirepass hunter2}
                   zk: {image: zookeeper}
                 """, "--redis");
