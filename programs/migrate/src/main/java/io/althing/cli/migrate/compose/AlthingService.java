@@ -27,16 +27,16 @@ final class AlthingService {
 
     private static final int CONSOLE_PORT = Listener.ETCD.usualPort;
 
-    private final Selection selection;
-    private final List<Service> replaced;
+    private final ServiceSelection selection;
+    private final List<ComposeService> replaced;
     private final boolean isOnHost;
     private final Map<Listener, Set<Integer>> ports = new EnumMap<>(Listener.class);
 
-    AlthingService(Selection selection) {
+    AlthingService(ServiceSelection selection) {
         this.selection = selection;
         replaced = selection.replaced();
         isOnHost = selection.networkMode().equals("host");
-        for (Service service : replaced) {
+        for (ComposeService service : replaced) {
             for (Binding binding : selection.bindings(service)) {
                 ports.computeIfAbsent(binding.listener(), _ -> new TreeSet<>()).add(binding.port());
             }
@@ -48,11 +48,11 @@ final class AlthingService {
         });
     }
 
-    MappingNode build(String image, List<InitialData> data, Path folder) {
+    MappingNode build(String image, List<InitialMount> data, Path folder) {
         List<String> command = command();
         List<Node> volumes = new ArrayList<>(List.of(Nodes.string(VOLUME + ":/var/lib/althing")));
         Set<String> targets = new HashSet<>();
-        for (InitialData each : data) {
+        for (InitialMount each : data) {
             // The name of a loose file is its data id, so a repeated name gets a folder.
             String name = String.valueOf(each.path().getFileName()).replaceAll("[,=]", "_");
             String target = "/init/" + (targets.add(name) ? "" : volumes.size() + "/") + name;
@@ -145,7 +145,7 @@ final class AlthingService {
     }
 
     /// Returns the names of a service on the network with these options.
-    private static Stream<String> namesOf(Service service, Map<String, Node> options) {
+    private static Stream<String> namesOf(ComposeService service, Map<String, Node> options) {
         List<String> names = new ArrayList<>(List.of(service.name()));
         Stream.of("container_name", "hostname").forEach(key -> names.add(service.text(service.get(key))));
         Nodes.items(options.get("aliases")).forEach(alias -> names.add(service.text(alias)));
@@ -154,7 +154,8 @@ final class AlthingService {
 
     private List<String> seataFlags() {
         List<String> flags = new ArrayList<>();
-        for (Service seata : selection.of(Middleware.SEATA).stream().limit(1).toList()) {
+        for (ComposeService seata :
+                selection.of(Middleware.SEATA).stream().limit(1).toList()) {
             String registry = Middleware.seataRegistry(seata);
             // Nacos' protocol answers for Seata without a registration, in any namespace and group.
             if (!List.of("file", "nacos").contains(registry)) {
@@ -168,7 +169,7 @@ final class AlthingService {
     }
 
     private List<String> rocketMqFlags() {
-        List<Service> services = selection.of(Middleware.ROCKETMQ);
+        List<ComposeService> services = selection.of(Middleware.ROCKETMQ);
         List<String> flags = new ArrayList<>();
         // RocketMQ creates topics unless that is turned off.
         if (!services.isEmpty()) {
@@ -203,14 +204,14 @@ final class AlthingService {
 
     /// Returns the host that a service was told to advertise, unless the member does better without
     /// it. A loopback address is of no use to other containers.
-    private Optional<String> advertisedHost(Service service, String setting) {
+    private Optional<String> advertisedHost(ComposeService service, String setting) {
         return service.setting(setting)
                 .filter(host -> host.matches("[\\w.-]+") && !host.matches("localhost|127\\..*|0\\.0\\.0\\.0"))
                 .filter(host -> isOnHost || !isOfContainer(service, host));
     }
 
     /// Returns whether an address is one that Docker assigns to containers, or one of the service.
-    static boolean isOfContainer(Service service, String address) {
+    static boolean isOfContainer(ComposeService service, String address) {
         return address.matches("172\\.(1[7-9]|2\\d|3[01])\\..*")
                 || service.networks().values().stream()
                         .anyMatch(options ->
@@ -220,7 +221,7 @@ final class AlthingService {
     private Node networks() {
         Map<String, Set<String>> aliases = new LinkedHashMap<>();
         Map<String, Map<String, Node>> networks = new LinkedHashMap<>();
-        for (Service service : replaced) {
+        for (ComposeService service : replaced) {
             service.networks().forEach((network, options) -> {
                 Set<String> names = aliases.computeIfAbsent(network, _ -> new LinkedHashSet<>());
                 namesOf(service, options).forEach(names::add);
@@ -241,7 +242,7 @@ final class AlthingService {
 
     private List<Node> publishedPorts() {
         Map<String, Node> published = new LinkedHashMap<>();
-        for (Service service : replaced) {
+        for (ComposeService service : replaced) {
             service.ports("ports").stream()
                     .filter(port -> selection.serves(service, port))
                     .forEach(port -> published.putIfAbsent(port.meaning(), port.node()));

@@ -71,21 +71,21 @@ public final class ComposeCommand extends CtlCommand {
     private void convert(Path target) throws IOException {
         ComposeFile file =
                 new ComposeFile(original.get(), commonOptions.terminal().environment());
-        List<Service> services = file.services();
+        List<ComposeService> services = file.services();
         if (file.definition(AlthingService.NAME).isPresent()
                 || file.section("volumes").containsKey(AlthingService.VOLUME)) {
             throw CommandFailure.failed(original.get() + " already has the service " + AlthingService.NAME
                     + " or the volume " + AlthingService.VOLUME + "; convert the original file, or rename them");
         }
-        Selection selection = new Selection(services, wishes(file));
+        ServiceSelection selection = new ServiceSelection(services, choices(file));
         if (selection.replaced().isEmpty()) {
             commonOptions.printNote(String.join("\n", describeKept(selection)));
             throw CommandFailure.failed("no service of " + original.get() + " is replaced, so no file was written");
         }
-        List<InitialData> data = InitialData.find(selection, init.get());
+        List<InitialMount> data = InitialMount.find(selection, init.get());
         List<String> warnings = Warnings.of(file, selection, data);
-        References references = new References(selection);
-        for (Service each : selection.kept()) {
+        ServiceReferences references = new ServiceReferences(selection);
+        for (ComposeService each : selection.kept()) {
             file.definition(each.name()).ifPresent(definition -> references.rewrite(each, definition));
         }
         AlthingService althing = new AlthingService(selection);
@@ -102,7 +102,7 @@ public final class ComposeCommand extends CtlCommand {
                 warnings);
     }
 
-    private Selection.Wishes wishes(ComposeFile file) {
+    private ServiceSelection.Choices choices(ComposeFile file) {
         Stream.concat(kept.get().stream(), declared.get().keySet().stream()).forEach(service -> {
             if (file.definition(service).isEmpty()) {
                 throw CommandFailure.misused(original.get() + " has no service " + service + "; check --keep and --as");
@@ -118,7 +118,7 @@ public final class ComposeCommand extends CtlCommand {
             }
             systems.put(service, Middleware.values()[words.indexOf(word)]);
         });
-        return new Selection.Wishes(replacesRedis.get(), Set.copyOf(kept.get()), systems);
+        return new ServiceSelection.Choices(replacesRedis.get(), Set.copyOf(kept.get()), systems);
     }
 
     /// The new file has the passwords of the original, so it gets the original's permissions.
@@ -133,12 +133,12 @@ public final class ComposeCommand extends CtlCommand {
         }
     }
 
-    private void report(Path target, Selection selection, List<String> data, List<String> warnings) {
+    private void report(Path target, ServiceSelection selection, List<String> data, List<String> warnings) {
         List<String> lines = new ArrayList<>(List.of("Wrote " + target + ".", "", "Replaced by the service althing:"));
         List<Json> replaced = new ArrayList<>();
         for (Middleware system : selection.systems()) {
             List<String> names =
-                    selection.of(system).stream().map(Service::name).toList();
+                    selection.of(system).stream().map(ComposeService::name).toList();
             lines.add("  " + String.join(", ", names) + ": " + system.title);
             names.forEach(each -> replaced.add(Json.of("service", each).with("system", system.word())));
         }
@@ -148,7 +148,8 @@ public final class ComposeCommand extends CtlCommand {
             lines.addAll(describeKept(selection));
         }
         addSection(lines, "Warnings:", warnings);
-        List<String> old = selection.replaced().stream().map(Service::name).toList();
+        List<String> old =
+                selection.replaced().stream().map(ComposeService::name).toList();
         addSection(
                 lines,
                 "To switch, run:",
@@ -177,7 +178,7 @@ public final class ComposeCommand extends CtlCommand {
     }
 
     /// Returns one line for each reason, with all services that stay for that reason.
-    private static List<String> describeKept(Selection selection) {
+    private static List<String> describeKept(ServiceSelection selection) {
         Map<String, List<String>> byReason = new LinkedHashMap<>();
         selection
                 .reasons()

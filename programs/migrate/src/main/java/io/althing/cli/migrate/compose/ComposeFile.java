@@ -125,9 +125,9 @@ final class ComposeFile {
         return Nodes.entries(root).containsKey("include");
     }
 
-    List<Service> services() {
+    List<ComposeService> services() {
         return definitions.keySet().stream()
-                .map(name -> new Service(name, this))
+                .map(name -> new ComposeService(name, this))
                 .toList();
     }
 

@@ -6,15 +6,15 @@ import java.util.List;
 import java.util.Map;
 
 /// An `ipv4_address` or `ipv6_address` of a service on one network.
-record FixedAddress(Service service, String network, String address) {
+record FixedAddress(ComposeService service, String network, String address) {
     static final List<String> KEYS = List.of("ipv4_address", "ipv6_address");
 
     /// Returns the addresses that disappear if one container replaces these services. It takes the
     /// first address of each family on each network.
-    static List<FixedAddress> lostOf(List<Service> services) {
+    static List<FixedAddress> lostOf(List<ComposeService> services) {
         Map<String, String> taken = new HashMap<>();
         List<FixedAddress> lost = new ArrayList<>();
-        for (Service service : services) {
+        for (ComposeService service : services) {
             service.networks().forEach((network, options) -> {
                 for (String key : KEYS) {
                     String address = service.text(options.get(key));

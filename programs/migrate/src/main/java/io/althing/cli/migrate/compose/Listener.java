@@ -36,7 +36,7 @@ enum Listener {
         return new Binding(this, port);
     }
 
-    Binding atPortOf(Service service, String settingNames) {
+    Binding atPortOf(ComposeService service, String settingNames) {
         return at(service.port(settingNames, usualPort));
     }
 }

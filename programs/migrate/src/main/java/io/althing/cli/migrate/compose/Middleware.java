@@ -50,7 +50,7 @@ enum Middleware {
 
     /// Recognises a service by its image. A name such as `shop-nacos` could also be that of an
     /// application, so it counts only together with the system's port.
-    static Optional<Middleware> of(Service service) {
+    static Optional<Middleware> of(ComposeService service) {
         String image = service.image().replaceFirst(":.*", "");
         // A project that builds its own server from a JDK names the result after the system.
         String built =
@@ -62,20 +62,20 @@ enum Middleware {
     }
 
     /// Returns whether a service only uses the system's image for a client, such as `redis-cli`.
-    static boolean runsClient(Service service) {
+    static boolean runsClient(ComposeService service) {
         String command = service.commandLine();
         return RUNS_CLIENT.matcher(command).find()
                 && !RUNS_SERVER.matcher(command).find();
     }
 
     /// Returns the `registry.type` of Seata's server.
-    static String seataRegistry(Service service) {
+    static String seataRegistry(ComposeService service) {
         Matcher type = SEATA_REGISTRY.matcher(service.settings());
         return type.find() ? type.group(1).toLowerCase(Locale.ROOT) : "file";
     }
 
     /// Returns the ports of a service that its clients use.
-    List<Binding> bindings(Service service) {
+    List<Binding> bindings(ComposeService service) {
         return switch (this) {
             case NACOS -> {
                 Binding http = Listener.NACOS.atPortOf(
@@ -104,7 +104,7 @@ enum Middleware {
     }
 
     /// The member serves the config service's API and the portal's open API on each of its ports.
-    private static List<Binding> apolloBindings(Service service) {
+    private static List<Binding> apolloBindings(ComposeService service) {
         String names = "SERVER_PORT|server\\.port";
         String image = service.image();
         if (image.contains("adminservice")) {
@@ -118,7 +118,7 @@ enum Middleware {
     }
 
     /// The member is name server and broker on each of its classic ports.
-    private static List<Binding> rocketMqBindings(Service service) {
+    private static List<Binding> rocketMqBindings(ComposeService service) {
         String role = service.commandLine() + " " + service.image();
         boolean isBroker = role.contains("broker");
         boolean isProxy = role.contains("proxy");
@@ -141,12 +141,12 @@ enum Middleware {
         return bindings;
     }
 
-    static int brokerPort(Service service) {
+    static int brokerPort(ComposeService service) {
         return service.port("listenPort", BROKER_PORT);
     }
 
     /// Returns why a service of this system cannot be replaced without a decision of the user.
-    Optional<String> obstacle(Service service) {
+    Optional<String> obstacle(ComposeService service) {
         String tls = "(?:ETCD_CERT_FILE|cert[-_]file|tls-port|https-port|secureClientPort|ZOO_TLS_CLIENT_ENABLE"
                 + "|(?:REDIS|VALKEY)_TLS_ENABLED|server\\.ssl\\.enabled|nacos\\.remote\\.server\\.rpc\\.tls\\.enable)";
         if (service.setting(tls)

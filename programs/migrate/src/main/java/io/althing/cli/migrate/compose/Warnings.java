@@ -17,15 +17,15 @@ final class Warnings {
     private static final String DATA_FOLDERS = ".*(/data|/store|/datalog|etcd|/bitnami.*|/sessionStore)/?";
 
     private final ComposeFile file;
-    private final Selection selection;
+    private final ServiceSelection selection;
     private final List<String> lines = new ArrayList<>();
 
-    private Warnings(ComposeFile file, Selection selection) {
+    private Warnings(ComposeFile file, ServiceSelection selection) {
         this.file = file;
         this.selection = selection;
     }
 
-    static List<String> of(ComposeFile file, Selection selection, List<InitialData> data) throws IOException {
+    static List<String> of(ComposeFile file, ServiceSelection selection, List<InitialMount> data) throws IOException {
         Warnings warnings = new Warnings(file, selection);
         warnings.addForLogins();
         warnings.addForData(data);
@@ -39,7 +39,7 @@ final class Warnings {
                 .filter(each -> each.setting(LOGIN_SETTINGS)
                         .filter(value -> !value.matches("false|no|allow"))
                         .isPresent())
-                .map(Service::name)
+                .map(ComposeService::name)
                 .toList();
         if (!guarded.isEmpty()) {
             lines.add("Althing accepts any password, whereas a login was required by " + String.join(", ", guarded)
@@ -48,14 +48,14 @@ final class Warnings {
         }
     }
 
-    private void addForData(List<InitialData> data) throws IOException {
+    private void addForData(List<InitialMount> data) throws IOException {
         for (Middleware system : List.of(Middleware.NACOS, Middleware.APOLLO)) {
             if (data.isEmpty() && selection.systems().contains(system)) {
                 lines.add("No initial data of " + system.title + " was found, so Althing starts without configuration."
                         + " Pass a dump, an export or a folder with --init, or publish the configuration as before.");
             }
         }
-        for (InitialData each : data) {
+        for (InitialMount each : data) {
             for (Path path : ProjectFiles.filesAt(each.path())) {
                 if (!Files.getPosixFilePermissions(path).contains(PosixFilePermission.OTHERS_READ)) {
                     lines.add("The container's user cannot read " + path + ". Allow that with `chmod o+r`.");
@@ -64,7 +64,7 @@ final class Warnings {
         }
     }
 
-    private void addForService(Service service) {
+    private void addForService(ComposeService service) {
         String name = service.name();
         Middleware system = selection.systemOf(service);
         List<String> dropped = Stream.concat(service.ports("ports").stream(), service.ports("expose").stream())
@@ -93,7 +93,7 @@ final class Warnings {
         }
     }
 
-    private void addForAddresses(Service service) {
+    private void addForAddresses(ComposeService service) {
         service.setting("brokerIP1|SEATA_IP")
                 .filter(host -> AlthingService.isOfContainer(service, host))
                 .ifPresent(host -> lines.add(service.name() + ": " + host + " looks like the address of a container, so"
@@ -108,7 +108,7 @@ final class Warnings {
         }
         for (Middleware system : selection.systems()) {
             List<String> names =
-                    selection.of(system).stream().map(Service::name).toList();
+                    selection.of(system).stream().map(ComposeService::name).toList();
             long alike = selection.of(system).stream()
                     .map(each -> each.image() + selection.bindings(each))
                     .distinct()
@@ -120,7 +120,7 @@ final class Warnings {
                         + system.title + ", pass --keep with one of their names.");
             }
         }
-        for (Service each : selection.kept()) {
+        for (ComposeService each : selection.kept()) {
             if (selection.systems().contains(Middleware.ROCKETMQ)
                     && each.image().matches("rocketmq-(dashboard|console|exporter).*")) {
                 lines.add(each.name() + " does not work with Althing. Remove it, and use Althing's console.");

@@ -51,7 +51,10 @@ public record Frame(Type type, int id, @Nullable AbstractMessage message) {
                 .writeByte(NO_COMPRESSION)
                 .writeInt(id);
         if (message != null) {
-            codec(message.getTypeCode()).encode(message, frame.writeShort(message.getTypeCode()));
+            // The codec of merged messages derives their length from that of its buffer, which must have no header.
+            ByteBuf body = Unpooled.buffer().writeShort(message.getTypeCode());
+            codec(message.getTypeCode()).encode(message, body);
+            frame.writeBytes(body);
         }
         return frame.setInt(LENGTH_OFFSET, frame.readableBytes());
     }

@@ -10,17 +10,17 @@ import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
 
 /// Rewrites the keys with which a service that stays refers to replaced services.
-final class References {
+final class ServiceReferences {
     private static final String SHARED_NETWORK = "service:";
 
-    private final Map<String, Service> replaced = new LinkedHashMap<>();
+    private final Map<String, ComposeService> replaced = new LinkedHashMap<>();
 
-    References(Selection selection) {
+    ServiceReferences(ServiceSelection selection) {
         selection.replaced().forEach(each -> replaced.put(each.name(), each));
     }
 
     /// Edits only the service's own mapping, because other services may share the values below it.
-    void rewrite(Service service, MappingNode definition) {
+    void rewrite(ComposeService service, MappingNode definition) {
         List<Node> links = new ArrayList<>();
         boolean hasLink = false;
         for (Node link : Nodes.items(service.own("links"))) {
@@ -45,7 +45,7 @@ final class References {
     /// A service waits until the member is healthy, which includes loading the initial data. It also
     /// inherits what the replaced services waited for: an application that waited only for Nacos
     /// thereby waited for the database too.
-    private Node rewritten(Service service, Map<String, Map<String, Node>> dependencies) {
+    private Node rewritten(ComposeService service, Map<String, Map<String, Node>> dependencies) {
         Map<String, Node> result = new LinkedHashMap<>();
         Map<String, Node> onAlthing = new LinkedHashMap<>(Map.of("condition", Nodes.plain("service_healthy")));
         Set<String> visited = new HashSet<>();
@@ -71,7 +71,7 @@ final class References {
     }
 
     private void inherit(String name, Set<String> visited, Map<String, Node> result) {
-        Service gone = replaced.get(name);
+        ComposeService gone = replaced.get(name);
         if (gone != null && visited.add(name)) {
             gone.dependencies().forEach((next, options) -> {
                 if (replaced.containsKey(next)) {

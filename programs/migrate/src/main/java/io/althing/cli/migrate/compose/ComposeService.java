@@ -19,7 +19,7 @@ import org.snakeyaml.engine.v2.nodes.Node;
 
 /// A service as the original file defines it, with merged keys, variables, and what it inherits by
 /// `extends` from the same file. Later edits of the file do not change it.
-final class Service {
+final class ComposeService {
     private static final Pattern SETTINGS_FILE = Pattern.compile(".*\\.(conf|cfg|properties|ya?ml|json|hcl)");
 
     private final String name;
@@ -31,7 +31,7 @@ final class Service {
     private boolean extendsOtherFile;
     private @Nullable String settings;
 
-    Service(String name, ComposeFile file) {
+    ComposeService(String name, ComposeFile file) {
         this.name = name;
         this.file = file;
         String next = name;

@@ -16,30 +16,30 @@ import java.util.stream.Collectors;
 /// Decides which services Althing replaces, and why each other service stays.
 ///
 /// The services of one system, such as RocketMQ's name server and broker, go or stay together.
-final class Selection {
+final class ServiceSelection {
     static final String NOT_MIDDLEWARE = "not a system that Althing replaces";
 
-    private final List<Service> services;
-    private final Map<Middleware, List<Service>> replaced = new EnumMap<>(Middleware.class);
+    private final List<ComposeService> services;
+    private final Map<Middleware, List<ComposeService>> replaced = new EnumMap<>(Middleware.class);
     private final Map<String, String> reasons = new HashMap<>();
 
     /// What the user has asked for.
     ///
     /// @param kept the names of services that stay in any case
     /// @param declared the systems of services whose images do not tell them
-    record Wishes(boolean replacesRedis, Set<String> kept, Map<String, Middleware> declared) {}
+    record Choices(boolean replacesRedis, Set<String> kept, Map<String, Middleware> declared) {}
 
-    Selection(List<Service> services, Wishes wishes) {
+    ServiceSelection(List<ComposeService> services, Choices choices) {
         this.services = services;
-        services.forEach(each -> classify(each, wishes));
+        services.forEach(each -> classify(each, choices));
         for (Middleware system : Middleware.values()) {
-            for (Service each : of(system)) {
-                obstacle(system, each, wishes).ifPresent(reason -> keep(system, each, reason));
+            for (ComposeService each : of(system)) {
+                obstacle(system, each, choices).ifPresent(reason -> keep(system, each, reason));
             }
         }
         keepOtherNetworkModes();
         keepWhatCannotShareContainer();
-        for (Service each : of(Middleware.SEATA)) {
+        for (ComposeService each : of(Middleware.SEATA)) {
             String registry = Middleware.seataRegistry(each);
             if (!registry.equals("file")
                     && registry(registry).filter(replaced::containsKey).isEmpty()) {
@@ -60,14 +60,14 @@ final class Selection {
                 .get(seataType));
     }
 
-    private void classify(Service service, Wishes wishes) {
-        Middleware declared = wishes.declared().get(service.name());
+    private void classify(ComposeService service, Choices choices) {
+        Middleware declared = choices.declared().get(service.name());
         Middleware system = declared != null ? declared : Middleware.of(service).orElse(null);
         if (system == null) {
             reasons.put(service.name(), describeUnknown(service));
         } else if (declared == null && Middleware.runsClient(service)) {
             reasons.put(service.name(), "it runs a client of " + system.title + ", not a server");
-        } else if (system == Middleware.REDIS && wishes.kept().contains(service.name())) {
+        } else if (system == Middleware.REDIS && choices.kept().contains(service.name())) {
             // Unlike the services of other systems, two services of Redis are usually independent.
             reasons.put(service.name(), "--keep names it");
         } else {
@@ -75,7 +75,7 @@ final class Selection {
         }
     }
 
-    private static String describeUnknown(Service service) {
+    private static String describeUnknown(ComposeService service) {
         if (service.extendsOtherFile() && service.image().isEmpty()) {
             return "its image is in another file; convert the output of `docker compose config` instead";
         }
@@ -90,13 +90,13 @@ final class Selection {
                 .orElse(NOT_MIDDLEWARE);
     }
 
-    private Optional<String> obstacle(Middleware system, Service service, Wishes wishes) {
-        if (wishes.kept().contains(service.name())) {
+    private Optional<String> obstacle(Middleware system, ComposeService service, Choices choices) {
+        if (choices.kept().contains(service.name())) {
             return Optional.of("--keep names it");
         }
         if (system == Middleware.REDIS
-                && !wishes.replacesRedis()
-                && !wishes.declared().containsKey(service.name())) {
+                && !choices.replacesRedis()
+                && !choices.declared().containsKey(service.name())) {
             return Optional.of("Althing has no streams and evicts nothing, and this command cannot know how Redis is"
                     + " used; if it holds only locks, sessions, tokens and small caches, pass --redis");
         }
@@ -106,7 +106,7 @@ final class Selection {
         if (!List.of("", "host", "bridge").contains(service.networkMode())) {
             return Optional.of("it has the network mode " + service.networkMode());
         }
-        for (Service other : services) {
+        for (ComposeService other : services) {
             boolean sharesVolumes = other.texts("volumes_from").stream()
                     .anyMatch(each -> each.split(":", -1)[0].equals(service.name()));
             if ((sharesVolumes || other.extended().contains(service.name()))
@@ -122,7 +122,8 @@ final class Selection {
 
     /// One container has one network mode. The mode with the most services wins.
     private void keepOtherNetworkModes() {
-        List<String> modes = replaced().stream().map(Service::networkMode).toList();
+        List<String> modes =
+                replaced().stream().map(ComposeService::networkMode).toList();
         String chosen = modes.stream()
                 .max((one, other) -> Collections.frequency(modes, one) - Collections.frequency(modes, other))
                 .orElse("");
@@ -137,7 +138,7 @@ final class Selection {
     private void keepWhatCannotShareContainer() {
         Map<Integer, Middleware> ports = new HashMap<>(Map.of(Listener.ETCD.usualPort, Middleware.ETCD));
         for (Middleware system : Middleware.values()) {
-            for (Service service : of(system)) {
+            for (ComposeService service : of(system)) {
                 for (Binding binding : system.bindings(service)) {
                     Middleware owner = ports.putIfAbsent(binding.port(), system);
                     if (owner != null && owner != system) {
@@ -156,7 +157,7 @@ final class Selection {
 
     private void keepFirstWithNeededAddress() {
         for (FixedAddress lost : FixedAddress.lostOf(replaced())) {
-            for (Service user : kept()) {
+            for (ComposeService user : kept()) {
                 if (user.mentions(lost.address())) {
                     String reason = user.name() + " uses its address " + lost.address()
                             + ", and Althing can have only one address on the network " + lost.network();
@@ -167,14 +168,14 @@ final class Selection {
         }
     }
 
-    private void keep(Middleware system, Service service, String reason) {
+    private void keep(Middleware system, ComposeService service, String reason) {
         of(system).forEach(each -> reasons.put(each.name(), "it belongs with " + service.name() + ", which stays"));
         replaced.remove(system);
         reasons.put(service.name(), reason);
     }
 
     /// Returns the replaced services of a system.
-    List<Service> of(Middleware system) {
+    List<ComposeService> of(Middleware system) {
         return replaced.getOrDefault(system, List.of());
     }
 
@@ -182,7 +183,7 @@ final class Selection {
         return replaced.keySet();
     }
 
-    Middleware systemOf(Service service) {
+    Middleware systemOf(ComposeService service) {
         return systems().stream()
                 .filter(each -> of(each).contains(service))
                 .findFirst()
@@ -190,17 +191,17 @@ final class Selection {
     }
 
     /// Returns the replaced services, in the order of the file.
-    List<Service> replaced() {
+    List<ComposeService> replaced() {
         return services.stream()
                 .filter(each -> !reasons.containsKey(each.name()))
                 .toList();
     }
 
     Set<String> replacedNames() {
-        return replaced().stream().map(Service::name).collect(Collectors.toSet());
+        return replaced().stream().map(ComposeService::name).collect(Collectors.toSet());
     }
 
-    List<Service> kept() {
+    List<ComposeService> kept() {
         return services.stream()
                 .filter(each -> reasons.containsKey(each.name()))
                 .toList();
@@ -217,13 +218,13 @@ final class Selection {
         return replaced().getFirst().networkMode();
     }
 
-    List<Binding> bindings(Service service) {
+    List<Binding> bindings(ComposeService service) {
         return systemOf(service).bindings(service);
     }
 
     /// Returns whether the member serves an entry of a replaced service's ports. An entry whose
     /// variable is not set may mean any port, so it counts as served.
-    boolean serves(Service service, Port port) {
+    boolean serves(ComposeService service, Port port) {
         return port.target().isEmpty()
                 || of(systemOf(service)).stream()
                         .flatMap(each -> bindings(each).stream())

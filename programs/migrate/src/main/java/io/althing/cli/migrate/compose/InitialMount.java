@@ -12,16 +12,16 @@ import java.util.Optional;
 /// A file or folder that the new service mounts and passes to `--init`.
 ///
 /// @param scope the `NAMESPACE/GROUP=` of `--init`, or an empty string
-record InitialData(String scope, Path path) {
+record InitialMount(String scope, Path path) {
     private static final String SCRIPTS_OF_DATABASE = "/docker-entrypoint-initdb.d";
 
     /// Finds the dumps of replaced systems among the scripts that databases run at their first
     /// start, and adds the paths that the user has named.
     ///
     /// @param named values of the form `[NAMESPACE[/GROUP]=]PATH`
-    static List<InitialData> find(Selection selection, List<String> named) throws IOException {
-        List<InitialData> found = new ArrayList<>();
-        for (Service service : selection.kept()) {
+    static List<InitialMount> find(ServiceSelection selection, List<String> named) throws IOException {
+        List<InitialMount> found = new ArrayList<>();
+        for (ComposeService service : selection.kept()) {
             // The scripts of PostgreSQL are in another dialect.
             if (service.image().contains("postgres")) {
                 continue;
@@ -33,7 +33,7 @@ record InitialData(String scope, Path path) {
                     .toList();
             for (Path script : scripts) {
                 if (systemOfDump(script).filter(selection.systems()::contains).isPresent()) {
-                    found.add(new InitialData("", script));
+                    found.add(new InitialMount("", script));
                 }
             }
         }
@@ -50,13 +50,14 @@ record InitialData(String scope, Path path) {
         });
     }
 
-    private static InitialData parse(String value) {
+    private static InitialMount parse(String value) {
         int pathAt = Files.exists(Path.of(value)) ? 0 : value.indexOf('=') + 1;
         Path path = Path.of(value.substring(pathAt));
         if (!Files.exists(path)) {
             throw CommandFailure.misused("--init names " + path + ", which does not exist");
         }
-        return new InitialData(value.substring(0, pathAt), path.toAbsolutePath().normalize());
+        return new InitialMount(
+                value.substring(0, pathAt), path.toAbsolutePath().normalize());
     }
 
     /// Returns the path as a Compose file in `folder` spells it.
