@@ -42,9 +42,9 @@ final class ServiceReferences {
         }
     }
 
-    /// A service waits until the member is healthy, which includes loading the initial data. It also
-    /// inherits what the replaced services waited for: an application that waited only for Nacos
-    /// thereby waited for the database too.
+    /// A service waits until the member is healthy, which includes loading the initial data. It
+    /// also inherits what the replaced services waited for: an application that waited only for
+    /// Nacos thereby waited for the database too.
     private Node rewritten(ComposeService service, Map<String, Map<String, Node>> dependencies) {
         Map<String, Node> result = new LinkedHashMap<>();
         Map<String, Node> onAlthing = new LinkedHashMap<>(Map.of("condition", Nodes.plain("service_healthy")));

@@ -51,10 +51,10 @@ public record Frame(Type type, int id, @Nullable AbstractMessage message) {
                 .writeByte(NO_COMPRESSION)
                 .writeInt(id);
         if (message != null) {
-            // The codec of merged messages derives their length from that of its buffer, which must have no header.
-            ByteBuf body = Unpooled.buffer().writeShort(message.getTypeCode());
+            // The codec of merged messages derives their length from that of its buffer, so it gets one of its own.
+            ByteBuf body = Unpooled.buffer();
             codec(message.getTypeCode()).encode(message, body);
-            frame.writeBytes(body);
+            frame.writeShort(message.getTypeCode()).writeBytes(body);
         }
         return frame.setInt(LENGTH_OFFSET, frame.readableBytes());
     }
