@@ -19,20 +19,14 @@ import io.althing.feature.redis.state.data.RedisTables.Part;
 import io.althing.feature.redis.state.data.RedisValue;
 import io.althing.feature.redis.state.reply.RedisReply;
 import io.althing.store.data.Bytes;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The commands for the expiries of the fields of a hash. An instance works on one hash.
 final class FieldExpiryCommands {
-    private static final Map<String, String> UNITS =
-            new TreeMap<>(Map.of("hexpire", "ex", "hpexpire", "px", "hexpireat", "exat", "hpexpireat", "pxat"));
-
     private static final int NO_FIELD = -2;
     private static final int NO_EXPIRY = -1;
     private static final int DELETED = 2;
@@ -51,7 +45,11 @@ final class FieldExpiryCommands {
     }
 
     static List<RedisCommand> ofThirdLevel() {
-        var all = new ArrayList<>(List.of(
+        return List.of(
+                ofKey("hexpire", -6, WRITE, (run, words) -> expireAll(run, words, "ex")),
+                ofKey("hpexpire", -6, WRITE, (run, words) -> expireAll(run, words, "px")),
+                ofKey("hexpireat", -6, WRITE, (run, words) -> expireAll(run, words, "exat")),
+                ofKey("hpexpireat", -6, WRITE, (run, words) -> expireAll(run, words, "pxat")),
                 ofKey("httl", -5, TIMED_READ, (run, words) -> read(run, words, 1_000, true)),
                 ofKey("hpttl", -5, TIMED_READ, (run, words) -> read(run, words, 1, true)),
                 ofKey("hexpiretime", -5, READ, (run, words) -> read(run, words, 1_000, false)),
@@ -59,9 +57,7 @@ final class FieldExpiryCommands {
                 ofKey("hpersist", -5, WRITE, FieldExpiryCommands::persistAll),
                 ofKey("hsetex", -6, WRITE, FieldExpiryCommands::set),
                 ofKey("hgetex", -5, WRITE, FieldExpiryCommands::get),
-                ofKey("hgetdel", -5, REMOVE, FieldExpiryCommands::getAndDelete)));
-        UNITS.forEach((name, unit) -> all.add(ofKey(name, -6, WRITE, (run, words) -> expireAll(run, words, unit))));
-        return all;
+                ofKey("hgetdel", -5, REMOVE, FieldExpiryCommands::getAndDelete));
     }
 
     /// Returns the position of the word `FIELDS`, or -1 if no such word has a count after it.
