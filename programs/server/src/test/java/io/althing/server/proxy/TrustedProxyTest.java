@@ -303,7 +303,7 @@ class TrustedProxyTest {
     @Test
     void theMetricsPortBelievesNoProxy() throws Exception {
         InetSocketAddress metrics = server.metricsAddresses().getFirst();
-        assertThat(once(metrics, from("192.0.2.1"), request("GET /version", "")))
+        assertThat(once(metrics, "", from("192.0.2.1") + request("GET /version", "")))
                 .startsWith("400 ");
         assertThat(once(metrics, "", request("GET /version", "", "X-Forwarded-Host: a/b")))
                 .startsWith("200 ");
