@@ -19,7 +19,7 @@ import org.redisson.api.RedissonClient;
 import org.redisson.config.Config;
 import org.slf4j.LoggerFactory;
 
-/// Keys that fill the quota leave room for locks, and the member reports the full quota.
+/// Keys that fill the quota leave space for locks, and the member reports the full quota.
 @Tag("extended")
 class LockReserveTest {
     private static final String PAD = "x".repeat(500);

@@ -20,7 +20,6 @@ import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.StateMachineModules;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What feature level 3 adds: expiries of fields, bitmaps and notifications. Below that level, the
@@ -114,7 +113,6 @@ class ThirdLevelTest {
     }
 
     @Test
-    @Tag("thorough")
     void theLargestHashWithExpiringFieldsAndTheLargestBitmapCanBeDeleted() {
         raise(FeatureLevel.THIRD);
         String fill = "for i = 1, 2000 do redis.call('hsetex', 'h', 'ex', 99, 'fields', 1,"

@@ -40,7 +40,7 @@ final class ListWaiters implements ChangeFeed.Listener, AutoCloseable {
             waiters.computeIfAbsent(list, _ -> ConcurrentHashMap.newKeySet()).add(push);
         }
         if (feed == null) {
-            // The tables of list items and of scores are neighbours, so one range covers both.
+            // The tables of list items and of scores are adjacent, so one range covers both.
             StoreView store = context.member().store();
             feed = new ChangeFeed(
                     store.watches(RedisModule.NUMBER),

@@ -9,7 +9,7 @@ import io.althing.store.module.Workspace;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Keeps room for locks. When the feature has reached its quota, only an operation that takes or
+/// Keeps space for locks. When the feature has reached its quota, only an operation that takes or
 /// releases a lock may use the reserve above the quota. Not thread-safe.
 ///
 /// Redis has no command for locks, so this class recognises them by what an operation leaves

@@ -380,7 +380,7 @@ public final class RedisDatabase {
         lockReserve.noteRelease();
     }
 
-    /// Ends an operation: stores its last notifications, and decides whether it may use the room
+    /// Ends an operation: stores its last notifications, and decides whether it may use the space
     /// that is kept for locks.
     ///
     /// @param takesSpace whether the quota applies to the operation
