@@ -87,6 +87,7 @@ class TestHarnessRulesTest {
                         "EntrypointTest",
 
                         // Each member has its own network namespace.
+                        "Site",
                         "TaskChaosTest");
     }
 
