@@ -2,6 +2,7 @@ package io.althing.protocol.kubernetes.identity;
 
 import io.althing.feature.kubernetes.object.PodHeaders;
 import io.althing.node.environment.Peer;
+import io.althing.platform.address.Addresses;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.endpoint.OwnPorts;
 import io.althing.protocol.kubernetes.http.KubernetesCall;
@@ -37,14 +38,15 @@ public record PodConnections(ProtocolContext context) {
             return false;
         }
         if (!context.member().store().auth().isEnabled()) {
-            call.setResponseHeader(PodHeaders.OPEN_HOSTS, String.join(",", memberHosts()));
+            call.setResponseHeader(PodHeaders.OPEN_HOSTS, String.join(",", memberHosts(call)));
         }
         call.respond(204, "");
         return true;
     }
 
-    /// Returns the hosts at which this member listens, and those that all members advertise.
-    private Set<String> memberHosts() {
+    /// Returns the hosts at which this member listens, and those that all members advertise to any
+    /// network. The latter include a load balancer that `--advertise` names.
+    private Set<String> memberHosts(KubernetesCall call) {
         Set<String> hosts = new TreeSet<>();
         for (InetSocketAddress each : context.find(OwnPorts.class).orElseThrow().allAddresses()) {
             InetAddress address = new InetSocketAddress(each.getHostString(), 0).getAddress();
@@ -60,6 +62,7 @@ public record PodConnections(ProtocolContext context) {
                         hosts.add(tcp.getHostString());
                     }
                 });
+        Addresses.of(context).all(call.route()).forEach(each -> hosts.add(each.host()));
         return hosts;
     }
 
