@@ -2,14 +2,16 @@ package io.althing.store.engine;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URI;
 import java.net.URISyntaxException;
-import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
@@ -22,6 +24,8 @@ import org.rocksdb.util.Environment;
 /// takes a quarter of a second. It also deletes the file only at a normal exit, so each crash would
 /// leave another copy in the temporary directory.
 public final class NativeLibrary {
+    private static final Pattern IN_JAR = Pattern.compile("jar:(file:[^!]+)!/[^!]+");
+
     private NativeLibrary() {}
 
     private static boolean isLoaded;
@@ -65,12 +69,13 @@ public final class NativeLibrary {
     /// The directory is named after the jar, so each version has its own. The file has the name
     /// that [RocksDB#loadLibrary(List)] expects.
     private static Optional<Path> place() {
-        URL location = RocksDB.class.getProtectionDomain().getCodeSource().getLocation();
-        if (!location.getProtocol().equals("file")) {
+        // A class from the ahead-of-time cache has no code source if the program has moved since the training.
+        Matcher location = IN_JAR.matcher(String.valueOf(RocksDB.class.getResource("RocksDB.class")));
+        if (!location.matches()) {
             return Optional.empty();
         }
         try {
-            Path jar = Path.of(location.toURI());
+            Path jar = Path.of(new URI(location.group(1)));
             return Optional.of(jar.resolveSibling(jar.getFileName().toString().replaceFirst("\\.jar$", ".native"))
                     .resolve(Environment.getJniLibraryFileName("rocksdbjni")));
         } catch (URISyntaxException e) {
