@@ -52,6 +52,7 @@
     <module>programs/console</module>
     <module>programs/server</module>
     <module>verification/simulation</module>
+    <module>verification/embedded</module>
     <module>verification/testkit</module>
     <module>sdk/kotlin</module>
     <module>sdk/spring/boot</module>
@@ -123,6 +124,7 @@
     <redisson.version>4.8.0</redisson.version>
     <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
+    <testcontainers.version>1.21.4</testcontainers.version>
     <playwright.version>1.61.0</playwright.version>
     <archunit.version>1.5.1</archunit.version>
     <errorprone.version>2.50.0</errorprone.version>
@@ -354,6 +356,11 @@
       <dependency>
         <groupId>io.althing</groupId>
         <artifactId>althing-server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.althing</groupId>
+        <artifactId>althing-embedded</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

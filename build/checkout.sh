@@ -22,7 +22,7 @@ commands_of_checkout() {
   release --only image                       build only the container image for this machine
   evidence [CAMPAIGN ...]                    run the judges and campaigns that have no result for the last commit's code
   evidence --status [CAMPAIGN ...]           only print the results, and write them into reliability.md
-  install                                    install the SDK, the testkit and the Spring Boot starter into the local Maven
+  install                                    install the SDK, the test kits and the Spring Boot starter into the local Maven
                                              repository, for programs that depend on them
   test [Maven arguments]                     the tests that need no other program
   test --analysis                            also static analysis and the check of the formatting
@@ -195,10 +195,11 @@ evidence() {
 install_artifacts() {
     [ $# -eq 0 ] || misused "install does not know '$1'."
     find_jdk
+    build_demo
     # Maven expands the location of the local repository, which can be configured in several ways.
     # shellcheck disable=SC2016
-    package 'the published modules' build '-Dinstall.folder=${settings.localRepository}'
-    echo "Installed version $(version) of the SDK, the testkit and the Spring Boot starter; docs/use/java-sdk.md shows how to depend on them."
+    package 'the published modules' build -Pserver '-Dinstall.folder=${settings.localRepository}'
+    echo "Installed version $(version) of the SDK, the test kits and the Spring Boot starter. docs/use/java-sdk.md and docs/use/testing.md show how to depend on them."
 }
 
 run_tests() {

@@ -78,4 +78,38 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- For `./althing install`: adds the server that althing-embedded runs on this machine. -->
+    <profile>
+      <id>server</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>server</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <exec executable="${java.home}/bin/java" failonerror="true">
+                      <arg value="-cp"/>
+                      <arg file="${project.build.outputDirectory}"/>
+                      <arg value="io.althing.build.release.EmbeddedServer"/>
+                      <arg file="${project.basedir}/.."/>
+                      <arg file="${install.folder}"/>
+                    </exec>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -29,7 +29,7 @@ jobs:
           - protocols/redis protocols/seata protocols/zookeeper
           - verification/acceptance
           - build verification/architecture verification/bench verification/chaos
-          - verification/fuzz
+          - verification/embedded verification/fuzz
           - verification/integration
           - verification/simulation verification/threads
     steps:

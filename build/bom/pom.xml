@@ -38,6 +38,29 @@
       </dependency>
       <dependency>
         <groupId>io.althing</groupId>
+        <artifactId>althing-embedded</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.althing</groupId>
+        <artifactId>althing-embedded</artifactId>
+        <version>${project.version}</version>
+        <classifier>linux-x86_64</classifier>
+      </dependency>
+      <dependency>
+        <groupId>io.althing</groupId>
+        <artifactId>althing-embedded</artifactId>
+        <version>${project.version}</version>
+        <classifier>linux-aarch64</classifier>
+      </dependency>
+      <dependency>
+        <groupId>io.althing</groupId>
+        <artifactId>althing-embedded</artifactId>
+        <version>${project.version}</version>
+        <classifier>any</classifier>
+      </dependency>
+      <dependency>
+        <groupId>io.althing</groupId>
         <artifactId>althing-testkit</artifactId>
         <version>${project.version}</version>
       </dependency>

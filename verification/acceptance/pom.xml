@@ -146,6 +146,7 @@
                 <source>../../programs/console/src/acceptance/java</source>
                 <source>../../protocols/etcd/src/acceptance/java</source>
                 <source>../../protocols/zookeeper/src/acceptance/java</source>
+                <source>../embedded/src/acceptance/java</source>
               </sources>
             </configuration>
           </execution>

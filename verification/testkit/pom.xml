@@ -21,6 +21,10 @@
       <groupId>io.althing</groupId>
       <artifactId>althing-client</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.althing</groupId>
+      <artifactId>althing-embedded</artifactId>
+    </dependency>
     <!-- Not for our own tests alone: the extension is what this module is for. -->
     <dependency>
       <groupId>org.junit.jupiter</groupId>

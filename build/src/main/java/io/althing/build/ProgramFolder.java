@@ -11,7 +11,8 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 
 /// Creates the folder that an archive contains: the program, the launcher and documentation. The
-/// ahead-of-time cache is left out, because it fits only one build of the JDK.
+/// ahead-of-time cache is left out, because it fits only one build of the JDK. A release adds
+/// it together with the runtime.
 public final class ProgramFolder {
     /// The platform of a folder that has the native libraries of all platforms.
     public static final String ANY_PLATFORM = "any";

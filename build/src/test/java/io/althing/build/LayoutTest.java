@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /// The layout that ARCHITECTURE.md shows. `ArchitectureRulesTest` has the finer rules for packages.
 class LayoutTest {
     private static final Path CHECKOUT = Path.of("..").toAbsolutePath().normalize();
-    private static final int MODULES_MAX = 56;
+    private static final int MODULES_MAX = 57;
     private static final int ARCHITECTURE_LINES_MAX = 200;
 
     /// From the top down.

@@ -43,6 +43,11 @@ final class CentralBundle {
         this.version = ProgramFolder.version(checkout);
     }
 
+    /// Stages an archive of the program as the server that tests start. Call it before [#stage].
+    void addServer(String platform, Path archive) throws IOException {
+        EmbeddedServer.addTo(repository, version, platform, archive);
+    }
+
     /// Stages all modules.
     ///
     /// @param url the address of the project's repository. Without it, the POMs are incomplete
@@ -144,7 +149,7 @@ final class CentralBundle {
     private Path javadoc(MavenModule module, List<Path> sources) throws IOException {
         Path folder = Files.createDirectories(work.resolve("javadoc").resolve(module.artifact()));
         Path java = checkout.resolve(module.folder()).resolve("src/main/java");
-        if (!module.folder().matches("sdk/.*|verification/testkit") || !sources.contains(java)) {
+        if (!module.folder().matches("sdk/.*|verification/(testkit|embedded)") || !sources.contains(java)) {
             Files.writeString(folder.resolve("README.txt"), NO_JAVADOC);
             return folder;
         }

@@ -23,6 +23,14 @@ record JavaRuntime(Programs programs, Platform platform, Path jdk) {
     ///
     /// @param authorities a folder with the certificates that the runtime trusts
     void link(Path folder, Path authorities) throws IOException {
+        link(folder);
+        Path trusted = folder.resolve("lib/security/cacerts");
+        Files.deleteIfExists(trusted);
+        Files.write(trusted, TrustStore.of(authorities));
+    }
+
+    /// Creates the runtime in a new folder. It trusts the same certificates as its JDK.
+    void link(Path folder) throws IOException {
         List<Object> command = new ArrayList<>();
         if (platform.isThisMachine()) {
             command.add(jdk.resolve("bin/jlink"));
@@ -34,9 +42,6 @@ record JavaRuntime(Programs programs, Platform platform, Path jdk) {
         // Unpacking an archive takes time for each byte that it writes, and the compression saves 40 MB.
         command.addAll(List.of("--compress=zip-6", "--no-header-files", "--no-man-pages", "--output=" + folder));
         programs.run(command.toArray());
-        Path trusted = folder.resolve("lib/security/cacerts");
-        Files.deleteIfExists(trusted);
-        Files.write(trusted, TrustStore.of(authorities));
         if (platform.isThisMachine()) {
             // The archive of the JDK's classes shortens each start until the ahead-of-time cache exists.
             // Only the runtime itself can write it.

@@ -137,6 +137,10 @@ public final class Release {
 
         say("Staging the modules for Maven Central");
         CentralBundle bundle = new CentralBundle(packer, source, work.resolve("central"));
+        for (Platform platform : Platform.values()) {
+            bundle.addServer(platform.id(), file(platform.id() + ".tar.gz"));
+        }
+        bundle.addServer(ProgramFolder.ANY_PLATFORM, file(ProgramFolder.ANY_PLATFORM + ".tar.gz"));
         bundle.stage(options.url());
         bundle.writeTo(file(options.url().isPresent() ? "maven-unsigned.zip" : "maven-incomplete.zip"));
         Path checksums = writeChecksums();
@@ -165,6 +169,10 @@ public final class Release {
         Path program = programFolder(platform.id());
         JavaRuntime runtime = runtime(programs, options, platform);
         runtime.link(program.resolve("runtime"), options.inputs().resolve("authorities"));
+        if (platform.isThisMachine()) {
+            say("Training the ahead-of-time cache");
+            AotCache.addTo(program, programs, packer.time());
+        }
         BillOfMaterials bill = new BillOfMaterials(source, program);
         bill.addRuntime(runtime);
         if (!options.isOnlyImage()) {

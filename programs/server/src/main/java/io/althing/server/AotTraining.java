@@ -2,6 +2,7 @@ package io.althing.server;
 
 import io.althing.journal.disk.LocalDisk;
 import io.althing.node.MemberStartException;
+import io.althing.server.config.ProtocolFlags;
 import io.althing.server.config.ServerConfig;
 import io.althing.server.config.UsageException;
 import io.althing.server.telemetry.LogSetup;
@@ -49,6 +50,7 @@ final class AotTraining {
             exercise(servers.stream()
                     .map(server -> address(server.clientAddresses().getFirst()))
                     .toList());
+            useEachProtocol(servers.getFirst());
             for (String cache : caches) {
                 CtlTraining.record(
                         cache, address(servers.getFirst().clientAddresses().getFirst()));
@@ -76,15 +78,37 @@ final class AotTraining {
         }
         List<ServerConfig> configs = new ArrayList<>();
         for (int i = 0; i < MEMBERS; i++) {
-            configs.add(ServerConfig.of(List.of(
+            List<String> flags = new ArrayList<>(List.of(
                     "--name=train" + i,
                     "--data-dir=" + directory.resolve("data" + i),
                     "--initial-cluster=" + String.join(",", cluster),
                     "--listen-client-urls=http://127.0.0.1:0",
                     "--listen-peer-urls=" + peers.get(i),
-                    "--initial-advertise-peer-urls=" + peers.get(i))));
+                    "--initial-advertise-peer-urls=" + peers.get(i)));
+            if (i == 0) {
+                flags.add("--protocols=all");
+                listenFlags()
+                        .forEach(flag -> flags.add("--" + flag.name() + "="
+                                + flag.setting().defaultValue().replaceFirst("\\d+$", "0")));
+            }
+            configs.add(ServerConfig.of(flags));
         }
         return configs;
+    }
+
+    private static List<ProtocolFlags.Flag> listenFlags() {
+        return ProtocolFlags.all().stream()
+                .filter(flag -> flag.setting().defaultValue().matches("\\w+://127\\.0\\.0\\.1:\\d+"))
+                .toList();
+    }
+
+    private static void useEachProtocol(AlthingServer server) throws IOException {
+        for (FirstRequests.Request request : FirstRequests.ALL) {
+            List<InetSocketAddress> addresses =
+                    request.flag().isEmpty() ? server.clientAddresses() : server.protocolAddresses(request.protocol());
+            // A protocol's ports for UDP and gRPC follow that for TCP.
+            request.send(addresses.getFirst().getPort());
+        }
     }
 
     @SuppressWarnings("AddressSelection") // The host is a literal loopback address.

@@ -31,6 +31,7 @@ record BenchOptions(String command, ToolFlags flags, List<Benchmark> loads, List
                    ./althing bench --endpoints HOST:PORT,... [--cacert F [--cert F --key F]] [--load L,...] [sizes]
                    ./althing bench migration [--system S] [--items N] [--rate N]
                    ./althing bench redis-failover
+                   ./althing bench start --archives FILE,...
 
             The overview compares Althing with all replaced systems on one page. --load compares it with some
             peers, --against with another build, and --endpoints measures a running cluster. These four accept
@@ -67,6 +68,7 @@ record BenchOptions(String command, ToolFlags flags, List<Benchmark> loads, List
                 case "overview" -> OverviewRun.FLAGS;
                 case "migration" -> "--system --items --rate";
                 case "redis-failover" -> "";
+                case "start" -> "--archives";
                 default -> throw new IllegalArgumentException("unknown command " + first + "; a load needs --load");
             };
             return new BenchOptions(

@@ -56,6 +56,10 @@ public final class Main {
         switch (options.command()) {
             case "overview" -> OverviewRun.run(options.flags(), althing, checkout);
             case "migration" -> MigrationProof.run(options.flags(), program, System.out::println);
+            case "start" ->
+                System.out.print(StartComparison.run(options.flags().words("--archives").stream()
+                        .map(Path::of)
+                        .toList()));
             case "redis-failover" -> {
                 // The members run in this process, and would log into its output.
                 LOGS.setLevel(Level.OFF);

@@ -1,6 +1,10 @@
 package io.althing.testkit;
 
+import io.althing.embedded.LoopbackPorts;
 import io.althing.server.config.ProtocolFlags;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -8,12 +12,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// Records the protocols that a [TestCluster] enables, and assigns a free port to each of their
-/// default listen addresses. The ports of one protocol are consecutive, because some clients
-/// compute one port from another.
+/// default listen addresses. Nacos' gRPC port is 1,000 above its HTTP port, where its clients
+/// expect it.
 final class ProtocolPorts {
     private static final Pattern DEFAULT_URL = Pattern.compile("(tcp|udp)://127\\.0\\.0\\.1:(\\d+)");
 
@@ -31,26 +34,31 @@ final class ProtocolPorts {
                         DEFAULT_URL.matcher(flag.setting().defaultValue()).matches())
                 .toList();
         for (int member = 0; member < members; member++) {
-            List<Integer> free = consecutivePorts(flags.size());
             // Flags with the same default port, such as those of DNS for TCP and UDP, share a port here too.
-            Map<String, Integer> byDefault = new HashMap<>();
+            Map<Integer, Integer> byDefault = new HashMap<>();
             for (ProtocolFlags.Flag flag : flags) {
-                Matcher url = DEFAULT_URL.matcher(flag.setting().defaultValue());
-                if (url.matches()) {
-                    byDefault.putIfAbsent(url.group(2), free.get(byDefault.size()));
-                    int port = byDefault.getOrDefault(url.group(2), 0);
-                    listeners.add(new Listener(member, flag.module().name(), flag.name(), url.group(1), port));
+                URI url = URI.create(flag.setting().defaultValue());
+                if (!byDefault.containsKey(url.getPort())) {
+                    assign(flag, url.getPort(), byDefault);
                 }
+                int port = byDefault.getOrDefault(url.getPort(), 0);
+                listeners.add(new Listener(member, flag.module().name(), flag.name(), url.getScheme(), port));
             }
         }
     }
 
-    private static List<Integer> consecutivePorts(int count) {
-        List<Integer> ports = ClusterLayout.freePorts(count);
-        while (count > 0 && ports.getLast() - ports.getFirst() != count - 1) {
-            ports = ClusterLayout.freePorts(count);
+    private static void assign(ProtocolFlags.Flag flag, int defaultPort, Map<Integer, Integer> byDefault) {
+        try {
+            if (flag.name().equals("nacos-listen-urls")) {
+                int port = LoopbackPorts.takeForNacos();
+                byDefault.put(defaultPort, port);
+                byDefault.put(defaultPort + LoopbackPorts.NACOS_GRPC_OFFSET, port + LoopbackPorts.NACOS_GRPC_OFFSET);
+            } else {
+                byDefault.put(defaultPort, LoopbackPorts.take(1).getFirst());
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        return ports;
     }
 
     void disableAt(int member) {
@@ -68,7 +76,9 @@ final class ProtocolPorts {
     Optional<Integer> port(int member, String name) {
         return listeners.stream()
                 .filter(each -> each.member() == member
-                        && (each.protocol().equals(name) || each.flag().equals(name)))
+                        && (each.protocol().equals(name)
+                                || each.flag().equals(name)
+                                || each.flag().equals(name + "-listen-urls")))
                 .map(Listener::port)
                 .findFirst();
     }

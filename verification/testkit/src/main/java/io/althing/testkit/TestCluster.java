@@ -2,6 +2,7 @@ package io.althing.testkit;
 
 import io.althing.client.Althing;
 import io.althing.client.AlthingOptions;
+import io.althing.embedded.AlthingCluster;
 import io.althing.node.Member;
 import io.althing.server.AlthingServer;
 import io.althing.testkit.process.ClusterStart;
@@ -45,7 +46,7 @@ import java.util.stream.IntStream;
 /// available only for members in this JVM; for processes these methods throw an
 /// [IllegalStateException]. Only one thread at a time may configure, start and stop members; the
 /// other methods are thread-safe.
-public final class TestCluster implements ServerProcesses {
+public final class TestCluster implements AlthingCluster, ServerProcesses {
 
     /// How often to try to start a cluster. A start can fail because another process takes a free
     /// port before a member binds it.
@@ -264,6 +265,7 @@ public final class TestCluster implements ServerProcesses {
     }
 
     /// Returns the client addresses of all members, including stopped members.
+    @Override
     public List<URI> endpoints() {
         return urls().stream().map(URI::create).toList();
     }
@@ -301,7 +303,8 @@ public final class TestCluster implements ServerProcesses {
     /// running in this JVM.
     ///
     /// @param name the protocol's name in `--protocols`, to get its first port. After
-    ///     [#withProtocols], it can also be the name of a flag, such as `nacos-grpc-listen-urls`
+    ///     [#withProtocols], it can also be the name of a second port, such as `nacos-grpc`, or of its flag
+    @Override
     public int protocolPort(int member, String name) {
         return layout.protocols
                 .port(member, name)
@@ -393,6 +396,7 @@ public final class TestCluster implements ServerProcesses {
         MemberPages.awaitEqualStates(urls());
     }
 
+    @Override
     public boolean isRunning(int member) {
         return members.isRunning(member);
     }
@@ -406,6 +410,7 @@ public final class TestCluster implements ServerProcesses {
     /// Returns its number. For members in this JVM, a majority of all members must agree on it.
     ///
     /// @throws AssertionError on timeout, or if a member halted
+    @Override
     public int leader() {
         int[] found = {-1};
         members.await("a member leads", () -> {
@@ -440,11 +445,13 @@ public final class TestCluster implements ServerProcesses {
     /// already.
     ///
     /// @throws IllegalStateException if it is stopped
+    @Override
     public void pause(int member) {
         members.pause(member);
     }
 
     /// Resumes a paused member. Has no effect if it is not paused.
+    @Override
     public void resume(int member) {
         members.resume(member);
         members.check();

@@ -44,8 +44,6 @@ public final class NacosApplication implements AutoCloseable {
         System.setProperty("JM.SNAPSHOT.PATH", files.toString());
         System.setProperty("JM.LOG.PATH", files.toString());
         System.setProperty("nacos.logging.default.config.enabled", "false");
-        // A test cluster gives Nacos' HTTP and gRPC consecutive ports.
-        System.setProperty("nacos.server.grpc.port.offset", "1");
         for (String name : List.of(
                 "server.check.timeout", "timeout", "health.timeout", "channel.capability.negotiation.timeout")) {
             settings.put("nacos.remote.client.grpc." + name, TIMEOUT_MILLIS);

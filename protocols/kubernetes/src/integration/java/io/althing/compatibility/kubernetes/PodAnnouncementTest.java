@@ -17,7 +17,9 @@ class PodAnnouncementTest {
         try (var cluster = TestCluster.inJvm(1, "--advertise=192.0.2.7,10.0.0.0/8=192.0.2.8")
                         .withProtocols("kubernetes")
                         .startAll();
-                var http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+                var http = HttpClient.newBuilder()
+                        .version(HttpClient.Version.HTTP_1_1)
+                        .build()) {
             var announcement = HttpRequest.newBuilder(
                             URI.create("http://127.0.0.1:" + cluster.protocolPort(0, "kubernetes") + "/api"))
                     .header(PodHeaders.ACCOUNT, "default:default")
@@ -25,7 +27,10 @@ class PodAnnouncementTest {
 
             var response = http.send(announcement, HttpResponse.BodyHandlers.discarding());
 
-            assertThat(response.headers().firstValue(PodHeaders.OPEN_HOSTS).orElseThrow().split(","))
+            assertThat(response.headers()
+                            .firstValue(PodHeaders.OPEN_HOSTS)
+                            .orElseThrow()
+                            .split(","))
                     .contains("127.0.0.1", "192.0.2.7", "192.0.2.8");
         }
     }

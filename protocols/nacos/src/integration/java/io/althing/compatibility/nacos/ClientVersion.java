@@ -28,7 +28,6 @@ enum ClientVersion {
             System.setProperty("JM.SNAPSHOT.PATH", folder);
             System.setProperty("JM.LOG.PATH", folder);
             System.setProperty("nacos.logging.default.config.enabled", "false");
-            System.setProperty("nacos.server.grpc.port.offset", Integer.toString(NacosSetup.GRPC_PORT_OFFSET));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -131,8 +131,7 @@ class NacosLanguagesTest {
         String go = ForeignPrograms.find("go").toString();
         Path source = copy(name, "client.go");
         if (major.isEmpty()) {
-            Files.writeString(
-                    source, Files.readString(source).replace("/v2/", "/").replace("server.GrpcPort = port + 1", ""));
+            Files.writeString(source, Files.readString(source).replace("/v2/", "/"));
         }
         Files.writeString(
                 source.resolveSibling("go.mod"),

@@ -45,7 +45,6 @@ class NacosServicesMigrationTest {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final TestCluster cluster = TestCluster.inJvm(1).withProtocols("nacos");
     private String old;
-    private String oldForClients;
     private String here;
     private String token = "";
     private MigrateCtl ctl;
@@ -61,7 +60,6 @@ class NacosServicesMigrationTest {
     void servicesMoveFromAnotherCluster() throws Exception {
         try (var source = TestCluster.inJvm(1).withProtocols("nacos").startAll()) {
             old = NacosSetup.addresses(source);
-            oldForClients = old;
             migrate("");
         }
     }
@@ -73,8 +71,6 @@ class NacosServicesMigrationTest {
         assumeTrue(home != null, "set NACOS_HOME to a release of Nacos 3");
         int port = FreePorts.take(1).getFirst();
         old = "127.0.0.1:" + port;
-        // Nacos serves gRPC 1,000 ports higher, but the clients in this JVM add another offset.
-        oldForClients = "127.0.0.1:" + (port + 1_000 - NacosSetup.GRPC_PORT_OFFSET);
         String secret = (UUID.randomUUID() + "" + UUID.randomUUID()).replace("-", "");
         String jdk = System.getenv().getOrDefault("PEER_JAVA_HOME", System.getProperty("java.home"));
         try (var _ = ChildProgram.of(
@@ -236,7 +232,7 @@ class NacosServicesMigrationTest {
         register(here, "web", 2, "");
         awaitOnBothSides("web", "1 up", "2 up");
 
-        ClientVersion.NACOS_3.run(MovingProgram.class, oldForClients + " " + here, () -> {});
+        ClientVersion.NACOS_3.run(MovingProgram.class, old + " " + here, () -> {});
         assertThat(ctl.run(0, "verify nacos-services")).contains("all 4 instances");
         return follower;
     }

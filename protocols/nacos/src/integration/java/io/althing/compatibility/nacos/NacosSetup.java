@@ -19,8 +19,8 @@ import java.util.concurrent.TimeUnit;
 
 /// Prepares a cluster for Nacos' clients.
 final class NacosSetup {
-    /// The clients compute the port for gRPC from that for HTTP. A test cluster gives them consecutive ports.
-    static final int GRPC_PORT_OFFSET = 1;
+    /// The clients compute the port for gRPC from that for HTTP.
+    static final int GRPC_PORT_OFFSET = 1_000;
 
     private NacosSetup() {}
 

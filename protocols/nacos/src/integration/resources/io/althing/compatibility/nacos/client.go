@@ -26,7 +26,6 @@ func main() {
 	name := os.Args[4]
 	folder := must(os.Getwd())
 	server := constant.ServerConfig{IpAddr: host, Port: port}
-	server.GrpcPort = port + 1
 	client := constant.ClientConfig{NamespaceId: "shop", Username: os.Args[2], Password: os.Args[3],
 		TimeoutMs: 30000, LogDir: folder, CacheDir: folder, NotLoadCacheAtStart: true}
 	settings := map[string]interface{}{"serverConfigs": []constant.ServerConfig{server}, "clientConfig": client}

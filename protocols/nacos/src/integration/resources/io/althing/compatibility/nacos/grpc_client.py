@@ -9,7 +9,7 @@ address, user, password, name = sys.argv[1:5]
 
 
 async def main():
-    grpc = nacos.GRPCConfig(grpc_timeout=30000, port_offset=1)
+    grpc = nacos.GRPCConfig(grpc_timeout=30000)
     settings = (nacos.ClientConfigBuilder().server_address(address).namespace_id("shop").username(user)
                 .password(password).log_dir(os.getcwd()).cache_dir(os.getcwd()).timeout_ms(30000).grpc_config(grpc)
                 .build())

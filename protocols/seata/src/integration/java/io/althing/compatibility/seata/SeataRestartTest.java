@@ -19,7 +19,6 @@ class SeataRestartTest {
                     "registry.type", "nacos",
                     "registry.nacos.serverAddr", String.join(",", members.addresses("nacos")),
                     "registry.nacos.group", "SEATA_GROUP",
-                    "nacos.server.grpc.port.offset", "1",
                     "nacos.logging.default.config.enabled", "false",
                     "JM.SNAPSHOT.PATH", "target/nacos-files",
                     "JM.LOG.PATH", "target/nacos-files");

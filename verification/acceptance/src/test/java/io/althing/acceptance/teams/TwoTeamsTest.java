@@ -138,8 +138,6 @@ class TwoTeamsTest {
                     "-Dapollo.access-key.secret=" + keys.replaceFirst(".*\"secret\":\"(\\w+)\".*", "$1"),
                     "-Drocketmq.secret="
                             + get(cluster.clientPort(0), "/rocketmq/access-keys/" + team + "-orders", team),
-                    "-Dnacos.server.grpc.port.offset="
-                            + (cluster.protocolPort(0, "nacos-grpc-listen-urls") - cluster.protocolPort(0, "nacos")),
                     "-Dport.rocketmq="
                             + cluster.server(0)
                                     .protocolAddresses("rocketmq")

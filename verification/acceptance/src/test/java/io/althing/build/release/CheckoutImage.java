@@ -68,6 +68,7 @@ public final class CheckoutImage {
         ProgramFolder.create(checkout, platform.id(), work.resolve("program"));
         new JavaRuntime(programs, platform, inputs.resolve(platform.id() + "/jdk"))
                 .link(work.resolve("program/runtime"), inputs.resolve("authorities"));
+        AotCache.addTo(work.resolve("program"), programs, Instant.EPOCH);
         write(file, inputs.resolve(platform.id() + "/base.tar"));
     }
 

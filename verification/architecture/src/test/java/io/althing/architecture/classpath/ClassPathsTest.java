@@ -85,6 +85,7 @@ class ClassPathsTest {
                 library("sdk/kotlin", MICROMETER),
                 library("sdk/tasks", MICROMETER),
                 library("sdk/spring/starter", Gap.SPRING),
+                library("verification/embedded", Gap.EMBEDDED),
                 library("verification/testkit", Gap.TEST_KIT));
     }
 

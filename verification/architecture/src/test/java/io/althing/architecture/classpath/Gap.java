@@ -21,8 +21,16 @@ record Gap(String from, List<String> to, String reason) {
             "io.micrometer.",
             "only an application that has Micrometer uses these classes");
 
+    static final List<Gap> EMBEDDED = of(
+            "embedded.",
+            "AlthingContainer ContainerRunner JUnitExtension SpringAddresses SpringBootListener SpringTestSupport",
+            "com.github.dockerjava. org.junit. org.springframework. org.testcontainers.",
+            "it is loaded only if the user's project has that library");
+
     static final List<Gap> TEST_KIT = join(
-            MICROMETER, of("testkit.process.", "TestSlots", "org.junit.platform.", "only JUnit's launcher loads it"));
+            EMBEDDED,
+            MICROMETER,
+            of("testkit.process.", "TestSlots", "org.junit.platform.", "only JUnit's launcher loads it"));
 
     static final List<Gap> CTL = join(
             of(

@@ -48,6 +48,12 @@ class ReleasedApiTest {
         compare("sdk.txt", JavaSurface.of(classes, ReleasedApiTest::isInternal));
     }
 
+    @Test
+    void testsThatUseTheReleasedEmbeddedServerStillCompileAndRun() throws IOException {
+        List<Path> classes = List.of(ROOT.resolve("verification/embedded/target/classes"));
+        compare("embedded.txt", JavaSurface.of(classes, text -> text.contains("LoopbackPorts")));
+    }
+
     private static boolean isInternal(String text) {
         return INTERNAL.matcher(text).find()
                 || text.startsWith("spring.") && !OF_STARTER.matcher(text).matches();

@@ -2,8 +2,8 @@ package io.althing.protocol.kubernetes.identity;
 
 import io.althing.feature.kubernetes.object.PodHeaders;
 import io.althing.node.environment.Peer;
-import io.althing.platform.address.Addresses;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.address.Addresses;
 import io.althing.platform.endpoint.OwnPorts;
 import io.althing.protocol.kubernetes.http.KubernetesCall;
 import io.netty.util.AttributeKey;

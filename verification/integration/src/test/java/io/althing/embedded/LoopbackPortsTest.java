@@ -1,4 +1,4 @@
-package io.althing.testkit;
+package io.althing.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,7 +6,7 @@ import io.althing.server.config.ProtocolFlags;
 import java.net.URI;
 import org.junit.jupiter.api.Test;
 
-class FreePortsTest {
+class LoopbackPortsTest {
     /// Otherwise a test could take a port that a test of the launcher needs at the same time.
     @Test
     void theLaunchersPortOfEachProtocolIsLeftFree() {
@@ -15,6 +15,6 @@ class FreePortsTest {
                         .filter(value -> value.matches("\\w+://127\\.0\\.0\\.1:\\d+"))
                         .map(url -> URI.create(url).getPort() + 10_000))
                 .isNotEmpty()
-                .allMatch(FreePorts::isOfLauncher);
+                .allMatch(LoopbackPorts::isOfLauncher);
     }
 }

@@ -1,0 +1,17 @@
+package shop;
+
+import io.seata.rm.tcc.api.BusinessActionContext;
+import io.seata.rm.tcc.api.BusinessActionContextParameter;
+import io.seata.rm.tcc.api.LocalTCC;
+import io.seata.rm.tcc.api.TwoPhaseBusinessAction;
+
+/** A participant of Seata's TCC mode. */
+@LocalTCC
+public interface Stock {
+    @TwoPhaseBusinessAction(name = "stock", commitMethod = "commit", rollbackMethod = "rollback")
+    boolean reserve(@BusinessActionContextParameter(paramName = "order") String order);
+
+    boolean commit(BusinessActionContext context);
+
+    boolean rollback(BusinessActionContext context);
+}
