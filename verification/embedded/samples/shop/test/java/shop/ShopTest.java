@@ -1,5 +1,6 @@
 package shop;
 
+import static java.util.concurrent.locks.LockSupport.parkNanos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alibaba.cloud.nacos.NacosConfigManager;
@@ -70,10 +71,10 @@ class ShopTest {
     }
 
     /** Clients report errors while they move to another member, so a step is repeated until it succeeds. */
-    private static void await(String what, Callable<Boolean> step) throws InterruptedException {
+    private static void await(String what, Callable<Boolean> step) {
         long begin = System.nanoTime();
         Exception last = null;
-        for (int failures = 0; System.nanoTime() - begin < TimeUnit.MINUTES.toNanos(2); Thread.sleep(100)) {
+        for (int failures = 0; System.nanoTime() - begin < TimeUnit.MINUTES.toNanos(2); parkNanos(100_000_000)) {
             try {
                 if (step.call()) {
                     long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);

@@ -336,6 +336,10 @@ class ArchitectureRulesTest {
                 "java..",
                 "javax.net.ssl..",
                 "org.jspecify.annotations..");
+    }
+
+    @Test
+    void theExamplesAndTheStarterHaveFewDependencies() {
         usesOnly(
                 "examples",
                 "users copy their code",

@@ -169,7 +169,9 @@ class SourceStyleTest {
         for (Path file : files(".java")) {
             Path page = file.resolveSibling("package-info.java");
             boolean isMain = file.toString().matches(".*/src/(main|simulation)/.*");
-            if (isMain && (!Files.exists(page) || !Files.readString(page).contains("@NullMarked"))) {
+            // @NullMarked can annotate a module, so the compiler of Java 8 warns the users of such a package.
+            String required = file.toString().contains("/verification/embedded/") ? "///" : "@NullMarked";
+            if (isMain && (!Files.exists(page) || !Files.readString(page).contains(required))) {
                 findings.add(ROOT.relativize(file.getParent()) + ": no package-info.java with @NullMarked");
             }
         }

@@ -62,6 +62,7 @@ class TestHarnessRulesTest {
                         "ProcessRuntimeTest",
                         "ProcessesTest",
                         "SelfSignedKeys",
+                        "ServerArtifactTest",
                         "ZooKeeperDataDirectoryTest");
     }
 

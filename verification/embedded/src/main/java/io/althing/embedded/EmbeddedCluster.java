@@ -2,8 +2,8 @@ package io.althing.embedded;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.IOException;
 import java.io.BufferedReader;
+import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
@@ -14,10 +14,11 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 
 /// A real cluster for tests, whose members are processes or containers. It serves all protocols on
 /// free ports.
@@ -320,7 +321,10 @@ public final class EmbeddedCluster implements AlthingCluster {
             if (System.nanoTime() - beginNanos > TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS)) {
                 throw new IllegalStateException("not within " + TIMEOUT_SECONDS + " s: " + what + endsOfLogs());
             }
-            run("wait", () -> Thread.sleep(POLL_MILLIS));
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
+            if (Thread.currentThread().isInterrupted()) {
+                throw interrupted(new InterruptedException(what));
+            }
         }
     }
 

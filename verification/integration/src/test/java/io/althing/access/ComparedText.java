@@ -87,6 +87,10 @@ final class ComparedText {
         if (isTotal(request)) {
             return reply.isOk() + " " + namesIn(text);
         }
+        if (request.matches("[HZ]RAND(FIELD|MEMBER) .*") && reply.isOk()) {
+            // The item is chosen at random. Other requests of the script list all items of these keys.
+            return "is empty: " + text.matches("\\W*(-1|0|nil)?\\W*");
+        }
         if (request.startsWith("Audit/") && reply.isOk()) {
             return AUDITED_TEAM
                     .matcher(text)
@@ -113,7 +117,7 @@ final class ComparedText {
             return "foreign: " + text.contains(sent.client().isOfShop() ? "bank\"" : "+shop\"");
         }
         if (request.startsWith("Stacks/")
-                && !text.matches(sent.client().isOfShop() ? "(?s).*bank.*" : "(?s).*shop\\b.*")) {
+                && !text.matches("(?s).*\"user\":\"" + (sent.client().isOfShop() ? "(?!shop-)" : "shop-") + ".*")) {
             // A team's own clients lose their places in the queue of a lock after 5 s.
             text = text.replaceAll(",\"waiting\":\\d+|,\"waiters\":\\[[^\\]]*]", "");
         }

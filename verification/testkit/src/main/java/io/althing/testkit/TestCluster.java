@@ -9,7 +9,6 @@ import io.althing.testkit.process.ClusterStart;
 import io.althing.testkit.process.FileTrees;
 import io.althing.testkit.process.ServerCommand;
 import io.althing.testkit.process.ServerProcesses;
-import io.althing.testkit.process.ServerProgram;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -107,16 +106,6 @@ public final class TestCluster implements AlthingCluster, ServerProcesses {
     public static TestCluster ofProcesses(Path folder, int members, String... flags) {
         var layout = new ClusterLayout(folder, ClusterLayout.checkedSize(members), false);
         return new TestCluster(layout, new ProcessMembers(layout)).withFlags(flags);
-    }
-
-    /// Starts a `serve` process with exactly these flags, for example to test that the server
-    /// rejects them. The caller must stop the process.
-    public static Process launch(Path log, List<String> flags) throws IOException {
-        return ServerProgram.ofProperty()
-                .forShortRuns()
-                .serve(log, flags)
-                .start()
-                .process();
     }
 
     /// Adds flags of `./althing serve`. In a flag, `{i}` stands for the number of the member.

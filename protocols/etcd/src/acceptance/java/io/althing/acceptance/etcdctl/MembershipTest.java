@@ -7,6 +7,7 @@ import io.althing.testkit.FreePorts;
 import io.althing.testkit.TestCluster;
 import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.Polling;
+import io.althing.testkit.process.ServerProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -77,7 +78,7 @@ class MembershipTest {
         }
 
         void start() throws IOException {
-            process = TestCluster.launch(itself.log(0), flags());
+            process = ServerProgram.launch(itself.log(0), flags());
         }
 
         void kill() {
@@ -281,7 +282,7 @@ class MembershipTest {
             Path log = root.resolve("again.log");
             // Both at once: each of them tries for 15 s.
             unknownMember.start();
-            assertThat(ChildProgram.awaitExit(TestCluster.launch(log, flags))).isEqualTo(REFUSED);
+            assertThat(ChildProgram.awaitExit(ServerProgram.launch(log, flags))).isEqualTo(REFUSED);
             assertThat(Files.readString(log)).contains("has started before, with another data directory");
 
             assertThat(ChildProgram.awaitExit(unknownMember.process)).isEqualTo(REFUSED);

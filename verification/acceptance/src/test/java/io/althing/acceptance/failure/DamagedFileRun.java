@@ -10,6 +10,7 @@ import io.althing.testkit.TestCluster;
 import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.FileTrees;
 import io.althing.testkit.process.Polling;
+import io.althing.testkit.process.ServerProgram;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.options.GetOption;
 import java.io.IOException;
@@ -244,7 +245,7 @@ final class DamagedFileRun implements AutoCloseable {
         Files.deleteIfExists(log);
         List<String> flags =
                 Stream.concat(cluster.flags(0).stream(), Stream.of(more)).toList();
-        process = TestCluster.launch(log, flags);
+        process = ServerProgram.launch(log, flags);
         return process();
     }
 

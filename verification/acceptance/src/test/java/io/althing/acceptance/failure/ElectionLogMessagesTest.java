@@ -6,6 +6,7 @@ import io.althing.acceptance.Requests;
 import io.althing.testkit.TestCluster;
 import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.Polling;
+import io.althing.testkit.process.ServerProgram;
 import io.etcd.jetcd.api.KVGrpc;
 import io.grpc.ManagedChannel;
 import java.io.IOException;
@@ -156,7 +157,7 @@ class ElectionLogMessagesTest {
             assertThat(Files.readString(cluster.log(0))).doesNotContain("event=");
         }
         Path refused = root.resolve("refused.log");
-        Process process = TestCluster.launch(
+        Process process = ServerProgram.launch(
                 refused, List.of("--data-dir=" + root.resolve("d"), "--log-outputs=" + root.resolve("no/where.log")));
         assertThat(ChildProgram.awaitExit(process)).isEqualTo(2);
         assertThat(Files.readString(refused))

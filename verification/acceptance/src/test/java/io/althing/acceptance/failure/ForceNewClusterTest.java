@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.althing.testkit.TestCluster;
 import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.Polling;
+import io.althing.testkit.process.ServerProgram;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.kv.GetResponse;
@@ -39,7 +40,7 @@ class ForceNewClusterTest {
     private Process forceNewCluster(TestCluster cluster, int member) throws Exception {
         List<String> flags = new ArrayList<>(cluster.flags(member));
         flags.add("--force-new-cluster");
-        return TestCluster.launch(cluster.log(member), flags);
+        return ServerProgram.launch(cluster.log(member), flags);
     }
 
     private static long members(TestCluster cluster, int member) throws Exception {

@@ -11,6 +11,7 @@ import io.althing.testkit.TestCluster;
 import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.FileTrees;
 import io.althing.testkit.process.Polling;
+import io.althing.testkit.process.ServerProgram;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.api.ClusterGrpc;
 import io.etcd.jetcd.api.MemberListRequest;
@@ -149,7 +150,7 @@ class RepairTest {
         List<String> flags = new ArrayList<>(cluster.flags(victim));
         flags.add("--auto-repair=false");
         Path log = root.resolve("unrepaired.log");
-        assertThat(ChildProgram.awaitExit(TestCluster.launch(log, flags))).isEqualTo(REFUSED);
+        assertThat(ChildProgram.awaitExit(ServerProgram.launch(log, flags))).isEqualTo(REFUSED);
         assertThat(Files.readString(log)).contains("is damaged");
 
         assertRejoins(victim);

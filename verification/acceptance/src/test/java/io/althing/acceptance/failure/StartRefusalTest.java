@@ -28,7 +28,7 @@ class StartRefusalTest {
 
     private void assertRefuses(List<String> flags, int exitCode, String... texts) throws IOException {
         Path log = root.resolve("refusal-" + flags.hashCode() + ".log");
-        Process process = TestCluster.launch(log, flags);
+        Process process = ServerProgram.launch(log, flags);
         assertThat(ChildProgram.awaitExit(process)).as(Files.readString(log)).isEqualTo(exitCode);
         List<String> lines = Files.readAllLines(log).stream()
                 .filter(line -> line.startsWith("althing: "))

@@ -151,4 +151,10 @@ public final class ServerProgram {
     public String run(List<String> arguments) throws IOException {
         return command(arguments).shortLived().run().output();
     }
+
+    /// Starts a `serve` process with exactly these flags, for example to test that the server
+    /// rejects them. The caller must stop the process.
+    public static Process launch(Path log, List<String> flags) throws IOException {
+        return ofProperty().forShortRuns().serve(log, flags).start().process();
+    }
 }
