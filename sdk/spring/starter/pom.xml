@@ -118,6 +118,11 @@
       </exclusions>
     </dependency>
     <dependency>
+      <groupId>io.althing</groupId>
+      <artifactId>althing-embedded</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-web</artifactId>
       <scope>test</scope>
