@@ -77,24 +77,26 @@ class ChartOnKubeletTest {
     }
 
     @Test
-    void theClusterSurvivesAnUpgradeFaultsAndScaling() throws IOException {
+    void theClusterSurvivesAnUpgradeAndFaults() throws IOException {
         CheckoutImage.Released last = CheckoutImage.ofLastRelease(OPS.getParent());
         // The archive of that release lacks the full name.
         String name = "althing:" + CheckoutImage.LAST_VERSION;
         sandbox.run("ctr -n k8s.io images import --index-name docker.io/library/" + name + " " + last.image());
-        sandbox.run(OPS + "/make-certificates tls '*.althing-members.default.svc' althing.default.svc");
-        sandbox.run("kubectl create secret generic tls --from-file=tls/member");
-        sandbox.run("helm install althing " + last.ops().resolve("helm/althing") + SMALL + ",tls.secretName=tls");
-        String authority = folder + "/tls/ca.crt";
-        try (var writer = new SandboxedWriter(sandbox.wrapper(), "https://althing.default.svc:2379", authority)) {
+        try (var writer = install(last.ops().resolve("helm/althing"), "")) {
             Map<String, Long> founders = writer.awaitVoters(3);
 
             upgrade("image.tag=test,protocols.nacos.enabled=true");
             assertThat(writer.awaitVoters(3)).isEqualTo(founders);
             sandbox.awaitOutput("kubectl logs althing-0", "feature_level_raised");
 
-            Map<String, Long> three = injectFaults(writer, founders);
+            injectFaults(writer, founders);
+        }
+    }
 
+    @Test
+    void scalingRestartsNoPodAndASecretSetsThePassword() throws IOException {
+        try (var writer = install(CHART, ",image.tag=test")) {
+            Map<String, Long> three = writer.awaitVoters(3);
             String pods = "kubectl get pods althing-0 althing-1 althing-2 -o jsonpath={.items[*].metadata.uid}";
             String before = sandbox.run(pods);
             upgrade("members=5");
@@ -111,8 +113,15 @@ class ChartOnKubeletTest {
         sandbox.run("kubectl exec althing-0 -- ctl put greeting hello");
     }
 
-    /// Returns the members after the faults.
-    private Map<String, Long> injectFaults(SandboxedWriter writer, Map<String, Long> founders) throws IOException {
+    /// Installs a chart with TLS, and starts a client that writes through its Service.
+    private SandboxedWriter install(Path chart, String values) throws IOException {
+        sandbox.run(OPS + "/make-certificates tls '*.althing-members.default.svc' althing.default.svc");
+        sandbox.run("kubectl create secret generic tls --from-file=tls/member");
+        sandbox.run("helm install althing " + chart + SMALL + ",tls.secretName=tls" + values);
+        return new SandboxedWriter(sandbox.wrapper(), "https://althing.default.svc:2379", folder + "/tls/ca.crt");
+    }
+
+    private void injectFaults(SandboxedWriter writer, Map<String, Long> founders) throws IOException {
         // The pattern does not match the command line of the shell itself.
         sandbox.run("kill -KILL $(pgrep -f 'serve --name=althing-[012]')");
         assertThat(writer.awaitVoters(3)).isEqualTo(founders);
@@ -124,9 +133,8 @@ class ChartOnKubeletTest {
 
         // All members get new addresses, and one of them loses its data.
         sandbox.run("kubectl delete --wait=false pvc/data-althing-0; kubectl delete pods " + MEMBERS);
-        Map<String, Long> after = writer.awaitVoters(3, healed.get("althing-0"));
+        writer.awaitVoters(3, healed.get("althing-0"));
         awaitReady(3);
-        return after;
     }
 
     private void upgrade(String values) throws IOException {

@@ -50,7 +50,6 @@ class ComposeOnEnginesTest {
         engine = which;
         sandbox = Sandbox.start(folder, engine);
         load(CheckoutImage.ofCurrentProgram(OPS.getParent()));
-        Files.writeString(folder.resolve("members.env"), Sandbox.SHORT_RUN + "\n");
     }
 
     private void load(Path image) throws IOException {
@@ -74,6 +73,7 @@ class ComposeOnEnginesTest {
     void allClientsSurviveTheStopOfEachMember() throws IOException {
         start(Engine.DOCKER);
         configure(OPS, "test");
+        Files.writeString(folder.resolve("members.env"), "ALTHING_ROCKETMQ_CREATE_TOPICS=true\n");
         sandbox.run("docker-compose up --wait");
         sandbox.run("docker run -d --name app --network althing_default --entrypoint sleep althing:test infinity");
         List<String> inSibling = sandbox.besideProcess(sandbox.run("docker inspect -f {{.State.Pid}} app"));
@@ -134,7 +134,7 @@ class ComposeOnEnginesTest {
             runBlock(scaling.get(2));
             assertThat(writer.awaitVoters(3)).isEqualTo(healed);
         }
-        Files.writeString(folder.resolve("members.env"), Sandbox.SHORT_RUN + "\nALTHING_ROOT_PASSWORD=secret\n");
+        Files.writeString(folder.resolve("members.env"), "ALTHING_ROOT_PASSWORD=secret\n");
         sandbox.run("docker-compose up --wait");
         assertThat(sandbox.run("curl -s 127.0.0.1:22379/v3/kv/range -d '{\"key\": \"YQ==\"}'"))
                 .contains("user name is empty");
@@ -150,9 +150,10 @@ class ComposeOnEnginesTest {
             sandbox.awaitOutput(
                     "docker-compose exec -T " + member + " /opt/althing/healthcheck readyz && echo =ready", "=ready");
         }
-        sandbox.run("docker-compose pause m1");
+        // Compose does not find a paused container of Podman.
+        sandbox.run("docker pause althing-m1-1");
         writer.awaitVoters(3);
-        sandbox.run("docker-compose unpause m1");
+        sandbox.run("docker unpause althing-m1-1");
 
         // Another container takes the address of the member that is cut off.
         sandbox.run("docker network disconnect althing_default althing-m3-1");

@@ -49,8 +49,7 @@ class ImageOnEnginesTest {
 
     /// Starts the container, and waits until the health check of the image has passed.
     private void run(String options, String arguments) throws IOException {
-        sandbox.run("docker run -d --name althing --network shop -m 1g -e " + Sandbox.SHORT_RUN + " " + options
-                + " althing:test " + arguments);
+        sandbox.run("docker run -d --name althing --network shop -m 1g " + options + " althing:test " + arguments);
         sandbox.awaitOutput("docker inspect -f '={{.State.Health.Status}}' althing", "=healthy");
         sandbox.awaitOutput("docker exec althing /opt/althing/healthcheck readyz && echo ready", "ready");
     }

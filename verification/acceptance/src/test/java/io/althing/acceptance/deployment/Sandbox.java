@@ -24,9 +24,6 @@ public final class Sandbox implements AutoCloseable {
     private static final Path SCRIPTS = Path.of("src/test/sandbox").toAbsolutePath();
     private static final Duration LIMIT = Duration.ofMinutes(10);
 
-    /// A variable for members in containers. The second JIT compiler would only cost time in a test.
-    static final String SHORT_RUN = "JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1";
-
     /// The group of the processes that [#onHost] starts.
     private static final int HOST_CLIENTS = 4242;
 

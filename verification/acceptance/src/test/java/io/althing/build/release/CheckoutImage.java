@@ -9,11 +9,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileTime;
 import java.time.Instant;
-import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
+import java.util.zip.CRC32;
 
 /// Builds the image of a checkout that Maven has packaged, with the code of `./althing release`.
 public final class CheckoutImage {
@@ -66,6 +65,8 @@ public final class CheckoutImage {
                 inputs,
                 platform.id());
         ProgramFolder.create(checkout, platform.id(), work.resolve("program"));
+        // The second JIT compiler would only cost time in a test.
+        Files.writeString(work.resolve("program/jvm.options"), "-XX:TieredStopAtLevel=1\n", StandardOpenOption.APPEND);
         new JavaRuntime(programs, platform, inputs.resolve(platform.id() + "/jdk"))
                 .link(work.resolve("program/runtime"), inputs.resolve("authorities"));
         AotCache.addTo(work.resolve("program"), programs, Instant.EPOCH);
@@ -75,8 +76,14 @@ public final class CheckoutImage {
     /// Returns the image of the checkout as [#writeAsReleased] writes it, with the name
     /// `althing:test`. The file is kept until the program or `ops/image` changes.
     public static Path ofCurrentProgram(Path checkout) throws IOException {
-        Path image = checkout.resolve("target/althing-test-image.tar");
-        return once(image, lastChange(checkout), draft -> {
+        Path folder = Files.createDirectories(checkout.resolve("target/test-images"));
+        return once(folder.resolve(fingerprint(checkout) + ".tar"), draft -> {
+            // An image has 180 MB, so only the newest is kept.
+            for (Path old : Packer.filesIn(folder)) {
+                if (old.toString().endsWith(".tar")) {
+                    Files.delete(old);
+                }
+            }
             new CheckoutImage(checkout, draft.getParent()).writeAsReleased(draft);
         });
     }
@@ -91,7 +98,7 @@ public final class CheckoutImage {
     public static Released ofLastRelease(Path checkout) throws IOException {
         ForeignPrograms.find("mmdebstrap");
         Path source = checkout.resolve("target/releases/source-" + LAST_VERSION);
-        Path image = once(source.resolveSibling("image-" + LAST_VERSION + ".tar"), FileTime.fromMillis(0), draft -> {
+        Path image = once(source.resolveSibling("image-" + LAST_VERSION + ".tar"), draft -> {
             var programs = new Programs(checkout.resolve("target/checkout-image.log"));
             programs.run("rm", "-rf", source);
             programs.run("git", "clone", "--quiet", "--shared", "--no-checkout", checkout, source);
@@ -113,12 +120,12 @@ public final class CheckoutImage {
         void write(Path draft) throws IOException;
     }
 
-    /// Builds a file unless it is newer than its sources. Test classes run in several JVMs at once.
-    private static synchronized Path once(Path file, FileTime sources, Builder builder) throws IOException {
-        Path lock = Files.createDirectories(file.getParent()).resolve(file.getFileName() + ".lock");
+    /// Builds a file unless it exists. Test classes run in several JVMs at once.
+    private static synchronized Path once(Path file, Builder builder) throws IOException {
+        Path lock = Files.createDirectories(file.getParent()).resolve("image.lock");
         try (var channel = FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
                 var _ = channel.lock()) {
-            if (!Files.exists(file) || Files.getLastModifiedTime(file).compareTo(sources) < 0) {
+            if (!Files.exists(file)) {
                 Path work = Files.createTempDirectory(file.getParent(), "image");
                 try {
                     builder.write(work.resolve("image.tar"));
@@ -131,15 +138,17 @@ public final class CheckoutImage {
         }
     }
 
-    private static FileTime lastChange(Path checkout) throws IOException {
-        FileTime last = FileTime.fromMillis(0);
-        for (String folder :
-                List.of("ops/image", "programs/server/target/althing", "programs/server/target/althing/lib")) {
+    private static String fingerprint(Path checkout) throws IOException {
+        var sum = new CRC32();
+        for (String folder : List.of("ops/image", "programs/server/target/althing")) {
             for (Path file : Packer.filesIn(checkout.resolve(folder))) {
-                last = Collections.max(List.of(last, Files.getLastModifiedTime(file)));
+                // The program's caches are not part of the image.
+                if (folder.equals("ops/image") || file.toString().matches(".*[.](jar|options|sh)")) {
+                    sum.update(Files.readAllBytes(file));
+                }
             }
         }
-        return last;
+        return Long.toHexString(sum.getValue());
     }
 
     /// Writes an image with the same settings and scripts in a few seconds, without a download.
