@@ -130,4 +130,15 @@ class ThirdLevelTest {
         assertThat(run("del b")).isEqualTo("Int[value=1]");
         RedisModule.MACHINE.checkInvariants(keys());
     }
+
+    @Test
+    void oneRequestCanScanTheLargestSparseBitmapOnlyOnce() {
+        raise(FeatureLevel.THIRD);
+        run("setbit b " + ((1 << 29) - 1) + " 1");
+        for (String command : List.of("'bitcount', 'b'", "'bitpos', 'b', 1")) {
+            String script = "for i = 1, ARGV[1] do redis.call(" + command + ") end";
+            assertThat(call("eval", script, "0", "1")).startsWith("Null");
+            assertThat(call("eval", script, "0", "2")).doesNotStartWith("Null");
+        }
+    }
 }

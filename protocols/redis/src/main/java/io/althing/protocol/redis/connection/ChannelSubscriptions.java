@@ -227,7 +227,7 @@ final class ChannelSubscriptions implements ChannelHub.Receiver {
             case "numsub" ->
                 array(words.from(2).stream()
                         .flatMap(name -> Stream.of(bulk(name), integer(mayRead(name) ? hub.subscribersOf(name) : 0))));
-            default -> throw words.unknownSubcommand("CHANNELS, NUMSUB and NUMPAT");
+            default -> throw words.unknownSubcommand("NUMSUB and NUMPAT");
         };
     }
 

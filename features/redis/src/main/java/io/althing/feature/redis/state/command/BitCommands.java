@@ -15,6 +15,7 @@ import io.althing.store.data.Bytes;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.IntBinaryOperator;
 import java.util.regex.Pattern;
@@ -150,9 +151,7 @@ final class BitCommands {
                 start < 0 && start > end && end < 0 ? new BitRange(1, 0) : range(start, end, unit, string.length());
         long count = 0;
         for (long at = range.first / 8; range.first <= range.last && at <= range.last / 8; at += CHUNK_BYTES) {
-            for (byte each : chunk(string, range, at, 0)) {
-                count += Integer.bitCount(each & 0xFF);
-            }
+            count += BitSet.valueOf(chunk(string, range, at, 0)).cardinality();
         }
         return integer(count);
     }

@@ -23,7 +23,8 @@ public final class StringBytes {
     @Limit(of = "part of a bitmap that GET, GETRANGE or BITOP reads", per = Limit.Per.REQUEST, unit = Limit.Unit.BYTES)
     private static final int COPIED_BYTES_MAX = 8 << 20;
 
-    private static final int BYTES_PER_STEP = 32;
+    /// Covers the work that callers do for each byte. Missing pages cost as much as stored ones.
+    private static final int BYTES_PER_STEP = 8;
 
     private final RedisDatabase database;
     private final RedisKey key;
