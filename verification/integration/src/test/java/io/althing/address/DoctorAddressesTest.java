@@ -3,6 +3,7 @@ package io.althing.address;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.cli.CliRunner;
+import io.althing.client.Waiting;
 import io.althing.testkit.FreePorts;
 import io.althing.testkit.TestCluster;
 import org.junit.jupiter.api.Tag;
@@ -21,6 +22,24 @@ class DoctorAddressesTest {
                     .asString()
                     .contains("warning", " redis@" + closed, "10.0.0.0/8=seata@" + closed)
                     .doesNotContain(" seata@", "zookeeper@", "etcd@");
+        }
+    }
+
+    /// The name does not resolve, so `ctl` takes it for another machine, and sends no password there.
+    @Test
+    void aWrongAddressIsNamedAlthoughThePasswordMayNotBeSentThere() {
+        try (var cluster = TestCluster.start(1)) {
+            cluster.enableAuthentication("secret");
+            cluster.stop(0);
+            cluster.withFlags("--advertise=etcd@wrong.invalid").restart(0);
+            var ctl = CliRunner.of(cluster).with("ALTHING_PASSWORD", "secret").as("root");
+            Waiting.until(() -> cluster.member(0)
+                    .members()
+                    .getFirst()
+                    .clientUrls()
+                    .toString()
+                    .contains("wrong"));
+            assertThat(ctl.run("doctor", "--all").out()).contains("etcd@wrong.invalid:", "m0 is the leader");
         }
     }
 }

@@ -75,7 +75,9 @@ public final class DoctorCommand extends CtlCommand {
     /// Connects to the addresses that the members advertise, and returns one finding for each
     /// member that has responded. There are none from members of version 1.1, or without the console.
     private List<Finding> addressFindings(List<MemberReport> members) {
-        if (members.stream().noneMatch(MemberReport::knowsLeader)) {
+        // If no member has responded, their advertised addresses may be the cause.
+        boolean hasResponse = members.stream().anyMatch(each -> each.status().isPresent());
+        if (hasResponse && members.stream().noneMatch(MemberReport::knowsLeader)) {
             // The request needs a leader to check its login, and would only wait for its timeout.
             return List.of();
         }

@@ -51,7 +51,33 @@ public record MemberReport(
         if (member.clientUrls().isEmpty()) {
             return unreachable(name, NO_ENDPOINT, "it has not been started yet");
         }
-        String endpoint = endpoint(commonOptions, member);
+        String advertised = endpoint(commonOptions, member);
+        try {
+            return fetch(commonOptions, memberHttpClient, member, name, advertised);
+        } catch (CommandFailure e) {
+            // A password may not be sent to that address, but it may be sent to the endpoints that the user gave.
+            return commonOptions.addresses().stream()
+                    .filter(given -> isServedBy(commonOptions, given, member))
+                    .findFirst()
+                    .map(given -> fetch(commonOptions, memberHttpClient, member, name, given))
+                    .orElseGet(() -> unreachable(name, advertised, String.valueOf(e.getMessage())));
+        }
+    }
+
+    private static boolean isServedBy(CommonOptions commonOptions, String endpoint, ClusterMember member) {
+        try (Althing althing = commonOptions.connectForDiagnosis(endpoint)) {
+            return althing.maintenance().status().await().id() == member.id();
+        } catch (AlthingException _) {
+            return false;
+        }
+    }
+
+    private static MemberReport fetch(
+            CommonOptions commonOptions,
+            MemberHttpClient memberHttpClient,
+            ClusterMember member,
+            String name,
+            String endpoint) {
         MemberStatus status;
         try (Althing althing = commonOptions.connectForDiagnosis(endpoint)) {
             status = althing.maintenance().status().await();
