@@ -3,19 +3,19 @@ package io.althing.embedded;
 import java.util.HashMap;
 import java.util.Map;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.PropertySource;
 
 /// Supplies the addresses of a cluster to Spring, in place of those in the application's own files.
-final class SpringAddresses extends MapPropertySource {
+final class SpringAddresses {
     private static final String NAME = "embeddedAlthing";
 
     /// The settings of the test that runs on this thread. [SpringTestSupport] sets them, because Spring
     /// Boot's listeners do not know the test for which an application starts.
     static final ThreadLocal<ClusterSettings> OF_CURRENT_TEST = new ThreadLocal<>();
 
-    private SpringAddresses(Map<String, Object> properties) {
-        super(NAME, properties);
-    }
+    private SpringAddresses() {}
 
     /// Gives the addresses the highest precedence in an environment. It may be called again.
     static void addTo(ConfigurableEnvironment environment, ClusterSettings settings) {
@@ -29,13 +29,21 @@ final class SpringAddresses extends MapPropertySource {
                         "redis://" + properties.get(prefix + "host") + ":" + properties.get(prefix + "port"));
             }
         }
-        environment.getPropertySources().addFirst(new SpringAddresses(properties));
+        replaceSeataClusters(environment, properties);
+        environment.getPropertySources().addFirst(new MapPropertySource(NAME, properties));
     }
 
-    /// An application can give its Seata cluster any name.
-    @Override
-    public Object getProperty(String name) {
-        boolean isSeataCluster = name.startsWith(SpringProperties.SEATA_CLUSTERS);
-        return super.getProperty(isSeataCluster ? SpringProperties.SEATA_CLUSTERS + "default" : name);
+    /// An application can give its Seata clusters any names, so this replaces each list that it has.
+    private static void replaceSeataClusters(ConfigurableEnvironment environment, Map<String, Object> properties) {
+        Object addresses = properties.get(SpringProperties.SEATA_CLUSTERS + "default");
+        for (PropertySource<?> source : environment.getPropertySources()) {
+            if (addresses != null && source instanceof EnumerablePropertySource) {
+                for (String name : ((EnumerablePropertySource<?>) source).getPropertyNames()) {
+                    if (name.startsWith(SpringProperties.SEATA_CLUSTERS)) {
+                        properties.put(name, addresses);
+                    }
+                }
+            }
+        }
     }
 }
