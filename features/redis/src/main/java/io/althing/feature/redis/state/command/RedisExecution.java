@@ -97,9 +97,14 @@ public final class RedisExecution {
     RedisKey allowedKey(Bytes name, boolean isWrite) {
         step(rights.ranges().size());
         if (!rights.allows(RedisRights.KEYS, name, false) || !rights.allows(RedisRights.KEYS, name, isWrite)) {
-            throw denied("a key", isWrite ? "READWRITE" : "READ", RedisRights.KEYS + "NAME");
+            throw denied("a key", isWrite ? "READWRITE" : "READ", RedisRights.KEYS + shown(name));
         }
         return database.key(name);
+    }
+
+    /// Returns a name for an error. A name that a script has chosen could reveal data.
+    private String shown(Bytes name) {
+        return isInScript ? "NAME" : new RedisWords(List.of(name)).quoted(0);
     }
 
     void requireAllKeys(boolean isWrite) {
