@@ -204,6 +204,18 @@ class InitialLoadTest {
     }
 
     @Test
+    void aDumpWithoutRowsDoesNotUseUpTheLoad() throws IOException {
+        Path cut =
+                Files.writeString(folder.resolve("cut.sql"), "CREATE TABLE config_info (data_id text, content text);");
+        flags.set(0, "--init=" + cut);
+        try (var cluster = cluster(1).startAll()) {
+            flags.set(0, "--init=" + files);
+            restart(cluster, 0);
+            assertHasFiles(cluster, 0);
+        }
+    }
+
+    @Test
     void ctlMigratesTheSameFilesAndALateLoadDoesNotOverwriteThem() throws IOException {
         flags.clear();
         try (var cluster = cluster(1).startAll()) {

@@ -91,8 +91,15 @@ final class InitialLoader {
             propose(own, stored);
         } else if (stored != null) {
             awaitOtherFiles();
-        } else if (own == null || own.steps().isEmpty()) {
+        } else if (own == null) {
             finish();
+        } else if (own.steps().isEmpty()) {
+            // Many projects ship a dump with only the tables, so this is no error. The load stays due.
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "event=init_empty note=\"the files of --init have no data, so nothing was loaded: check whether a"
+                            + " dump is cut off. The next start reads the files again\"");
+            done.complete(null);
         } else if (member.store().membership().featureLevel() < FeatureLevel.THIRD) {
             retry("start all initial members, with a version and a --feature-level-max that have the level "
                     + FeatureLevel.THIRD);
