@@ -193,7 +193,9 @@ class ComposeCommandTest {
     void dumpsThatADatabaseMountsOrCopiesGoToInit() throws IOException {
         write("mounted/config.sql", NACOS_DUMP);
         write("mounted/shop.sql", "CREATE TABLE orders (id int);\nINSERT INTO orders VALUES (1);\n");
-        write("built/db/config.sql", NACOS_DUMP);
+        write(
+                "built/db/config.sql",
+                NACOS_DUMP.substring(NACOS_DUMP.indexOf("INSERT")).replace("(1, 'shop", "(2, 'pay"));
         write("built/dockerfile", "FROM mysql:5.7\nADD ./db/*.sql /docker-entrypoint-initdb.d/\n");
         Path loose = write("files/shop.yml", "a: 2").getParent();
         convert("""
@@ -210,6 +212,21 @@ class ComposeCommandTest {
                 - {type: bind, source: ./mounted/config.sql, target: /init/config.sql, read_only: true}
                 - {type: bind, source: ./built/db/config.sql, target: /init/2/config.sql, read_only: true}
                 - {type: bind, source: ./files, target: /init/files, read_only: true}""");
+    }
+
+    @Test
+    void aDumpThatTheMemberWouldRefuseIsRefusedWithItsLine() throws IOException {
+        Path cut = write("sql/cut.sql", NACOS_DUMP.substring(0, NACOS_DUMP.indexOf("a: 1")));
+        assertThat(run("services: {nacos: {image: nacos-server}}", "--init", cut.toString()))
+                .isEqualTo(1);
+        assertThat(output).contains("cut.sql:2");
+        assertThat(run("""
+                services:
+                  nacos: {image: nacos-server}
+                  db: {image: mysql, volumes: ["./sql:/docker-entrypoint-initdb.d"]}
+                """)).isEqualTo(1);
+        assertThat(output).contains("cut.sql:2");
+        assertThat(folder.resolve("compose.althing.yml")).doesNotExist();
     }
 
     @Test
