@@ -25,6 +25,16 @@ class DoctorAddressesTest {
         }
     }
 
+    @Test
+    void aHealthyMemberWithAWrongAddressIsNotReportedAsLost() throws Exception {
+        String closed = "etcd@127.0.0.1:" + FreePorts.take(1).getFirst();
+        try (var cluster = TestCluster.start(1, "--advertise=" + closed)) {
+            assertThat(CliRunner.of(cluster).run("doctor", "--all").out())
+                    .contains(closed, "m0 is the leader", "correct --advertise")
+                    .doesNotContain("member replace");
+        }
+    }
+
     /// The name does not resolve, so `ctl` takes it for another machine, and sends no password there.
     @Test
     void aWrongAddressIsNamedAlthoughThePasswordMayNotBeSentThere() {

@@ -62,9 +62,7 @@ public final class DoctorCommand extends CtlCommand {
         List<ClusterMember> members = members();
         int voters = (int) members.stream().filter(each -> !each.isLearner()).count();
         try (MemberHttpClient memberHttpClient = new MemberHttpClient(commonOptions)) {
-            List<MemberReport> memberReports = members.stream()
-                    .map(each -> MemberReport.fetch(commonOptions, memberHttpClient, each))
-                    .toList();
+            List<MemberReport> memberReports = MemberReport.fetchAll(commonOptions, memberHttpClient, members);
             // Without a leader, the request would only wait for its timeout.
             boolean hasLeader = memberReports.stream().anyMatch(MemberReport::knowsLeader);
             return new ClusterDiagnosis(

@@ -33,6 +33,8 @@ public record MemberReport(
     /// The endpoint of a member that has never started.
     public static final String NO_ENDPOINT = "-";
 
+    private static final String ANOTHER_MEMBER = "another member, ";
+
     /// Requests the list of the cluster's members.
     static List<ClusterMember> members(CommonOptions commonOptions) {
         return commonOptions.lastKnownMembers();
@@ -46,22 +48,42 @@ public record MemberReport(
                 .orElseGet(() -> commonOptions.addresses().getFirst());
     }
 
-    static MemberReport fetch(CommonOptions commonOptions, MemberHttpClient memberHttpClient, ClusterMember member) {
+    /// Reads the state of each member at its advertised address. If that address is wrong, or if a
+    /// password may not be sent there, one of the user's own endpoints may still lead to the member.
+    static List<MemberReport> fetchAll(
+            CommonOptions commonOptions, MemberHttpClient client, List<ClusterMember> members) {
+        List<String> unadvertised = commonOptions.addresses().stream()
+                .filter(given -> members.stream()
+                        .flatMap(each -> each.clientUrls().stream().limit(1))
+                        .noneMatch(url -> url.equals(given) || url.endsWith("://" + given)))
+                .toList();
+        return members.stream()
+                .map(member -> fetch(commonOptions, client, member, unadvertised))
+                .toList();
+    }
+
+    private static MemberReport fetch(
+            CommonOptions commonOptions, MemberHttpClient client, ClusterMember member, List<String> unadvertised) {
         String name = member.name().isEmpty() ? Long.toHexString(member.id()) : member.name();
         if (member.clientUrls().isEmpty()) {
             return unreachable(name, NO_ENDPOINT, "it has not been started yet");
         }
         String advertised = endpoint(commonOptions, member);
+        MemberReport report;
         try {
-            return fetch(commonOptions, memberHttpClient, member, name, advertised);
+            report = fetch(commonOptions, client, member, name, advertised);
         } catch (CommandFailure e) {
-            // A password may not be sent to that address, but it may be sent to the endpoints that the user gave.
-            return commonOptions.addresses().stream()
-                    .filter(given -> isServedBy(commonOptions, given, member))
-                    .findFirst()
-                    .map(given -> fetch(commonOptions, memberHttpClient, member, name, given))
-                    .orElseGet(() -> unreachable(name, advertised, String.valueOf(e.getMessage())));
+            report = unreachable(name, advertised, String.valueOf(e.getMessage()));
         }
+        // Another member at this address accepts connections, so only this report can show that fault.
+        if (report.status.isPresent() || report.failure.startsWith(ANOTHER_MEMBER)) {
+            return report;
+        }
+        return unadvertised.stream()
+                .filter(given -> isServedBy(commonOptions, given, member))
+                .findFirst()
+                .map(given -> fetch(commonOptions, client, member, name, given))
+                .orElse(report);
     }
 
     private static boolean isServedBy(CommonOptions commonOptions, String endpoint, ClusterMember member) {
@@ -91,7 +113,7 @@ public record MemberReport(
             return unreachable(
                     name,
                     endpoint,
-                    "another member, " + Long.toHexString(status.id()) + ", listens at " + endpoint
+                    ANOTHER_MEMBER + Long.toHexString(status.id()) + ", listens at " + endpoint
                             + "; give each member its own --advertise-client-urls");
         }
         MetricsSample metricsSample;

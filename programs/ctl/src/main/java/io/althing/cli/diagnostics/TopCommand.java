@@ -92,8 +92,7 @@ public final class TopCommand extends CtlCommand {
         double seconds = Math.max((now - beforeNanos) / 1e9, 1e-3);
         beforeNanos = now;
         List<ClusterMember> members = MemberReport.members(commonOptions);
-        return members.stream()
-                .map(member -> MemberReport.fetch(commonOptions, memberHttpClient, member))
+        return MemberReport.fetchAll(commonOptions, memberHttpClient, members).stream()
                 .map(memberReport -> {
                     MetricsSample last = before.put(memberReport.endpoint(), memberReport.metrics());
                     MetricsSample since = last == null

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -47,6 +48,9 @@ public final class ClusterSupervisor {
     /// The member processes that this JVM has started. They are remembered because a process cannot
     /// be recognised by its arguments right after its start.
     private final Map<LocalMember, Process> children = new ConcurrentHashMap<>();
+
+    /// For each of those members, the length of its log before the start.
+    private final Map<LocalMember, Long> logStarts = new ConcurrentHashMap<>();
 
     /// The process of the Kubernetes node, if this JVM has started it.
     @GuardedBy("this")
@@ -94,6 +98,19 @@ public final class ClusterSupervisor {
         return needsLogin;
     }
 
+    /// Returns the members' warnings about settings that they have ignored at this start.
+    Set<String> ignoredSettings() throws IOException {
+        Set<String> all = new TreeSet<>();
+        for (LocalMember member : logStarts.keySet()) {
+            all.addAll(member.ignoredSettings(logStart(member)));
+        }
+        return all;
+    }
+
+    private long logStart(LocalMember member) {
+        return logStarts.getOrDefault(member, 0L);
+    }
+
     public ClusterFolder folder() {
         return folder;
     }
@@ -120,7 +137,8 @@ public final class ClusterSupervisor {
         // waiting.
         for (LocalMember member : ended(members)) {
             report.append("\n--- last lines of ").append(member.log());
-            member.lastLogLines(10).forEach(line -> report.append('\n').append(line));
+            member.lastLogLines(logStart(member), 10)
+                    .forEach(line -> report.append('\n').append(line));
         }
         stopAll();
         throw LauncherException.failed(report.toString());
@@ -136,7 +154,7 @@ public final class ClusterSupervisor {
             throw LauncherException.failed(member.name() + " does not serve yet; see " + member.log());
         }
         Files.deleteIfExists(member.pidFile());
-        member.lastLogLines(3).forEach(notes::println);
+        member.lastLogLines(logStart(member), 3).forEach(notes::println);
         throw LauncherException.failed(member.name() + " has ended; see " + member.log());
     }
 
@@ -167,6 +185,7 @@ public final class ClusterSupervisor {
                 command.add("--standby-of=" + folder.sourceOf(member));
             }
             LogRotation.rotate(member.log());
+            logStarts.put(member, member.log().toFile().length());
             Process process = settings.processFor(command)
                     .redirectInput(new File("/dev/null"))
                     .redirectOutput(

@@ -116,8 +116,8 @@ public final class LauncherCommands {
                 flags.addAll(nodeSettings);
                 supervisor.startNode(flags);
             }
-            announce(supervisor.folder());
-            warnIfUnprotected(settings, supervisor);
+            announce(supervisor.folder(), supervisor.needsLogin());
+            warn(settings, supervisor);
             if (hasNode) {
                 announceNode(hasContainers);
             }
@@ -142,7 +142,8 @@ public final class LauncherCommands {
         }
     }
 
-    private void warnIfUnprotected(MemberSettings settings, ClusterSupervisor supervisor) {
+    private void warn(MemberSettings settings, ClusterSupervisor supervisor) throws IOException {
+        supervisor.ignoredSettings().forEach(note -> err.println("Warning: " + note + "."));
         if (settings.listensBeyondLoopback() && !supervisor.needsLogin()) {
             err.println("Warning: authentication is off, so anyone who can reach this machine can read, change and"
                     + " delete all data. Turn it on with '" + launcher.name() + " ctl auth enable', or omit --listen.");
@@ -189,17 +190,20 @@ public final class LauncherCommands {
         return recorded;
     }
 
-    private void announce(ClusterFolder folder) throws IOException {
+    private void announce(ClusterFolder folder, boolean needsLogin) throws IOException {
         out.println("Althing is up: " + folder.members().size() + " member(s), data in " + folder);
         folder.clientSettings().forEach(out::println);
         LocalShards.describe(folder, launcher).forEach(out::println);
+        if (needsLogin) {
+            out.println("Authentication is on: clients must log in, for example as root.");
+        }
         out.print("""
                 Try:
-                  export ETCDCTL_API=3 ETCDCTL_ENDPOINTS=%s
+                  export ETCDCTL_API=3 ETCDCTL_ENDPOINTS=%s%s
                   etcdctl put greeting hello && etcdctl get greeting
                   etcdctl watch --prefix '' --rev 1
                   etcdctl endpoint status --write-out table
-                """.formatted(String.join(",", folder.endpoints())));
+                """.formatted(String.join(",", folder.endpoints()), needsLogin ? " ETCDCTL_USER=root:PASSWORD" : ""));
     }
 
     private void stopAfterSignal(ClusterSupervisor supervisor) {

@@ -1,12 +1,14 @@
 package io.althing.cli.local;
 
 import java.io.BufferedReader;
-import java.io.FileReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.channels.Channels;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -101,7 +103,7 @@ public record LocalMember(Path folder, int number) {
                 Pattern.compile("event=protocol_started protocol=([a-z0-9]+) listen=\\[[a-z]+://(.*?):(\\d+)[],]");
         Map<String, String> complete = new LinkedHashMap<>();
         Map<String, String> latest = new LinkedHashMap<>();
-        readLog(line -> {
+        readLog(0, line -> {
             Matcher protocol = started.matcher(line);
             if (protocol.find()) {
                 String host = MemberSettings.isWildcard(protocol.group(2)) ? HOST : protocol.group(2);
@@ -115,9 +117,20 @@ public record LocalMember(Path folder, int number) {
         return latest.isEmpty() ? complete : latest;
     }
 
-    List<String> lastLogLines(int count) throws IOException {
+    /// Returns the notes of the warnings that the member has ignored one of its settings.
+    ///
+    /// @param position the length of the log before the member's start
+    List<String> ignoredSettings(long position) throws IOException {
+        Pattern warning = Pattern.compile("event=(?:init_skipped|root_password_differs) note=\"(.*)\"");
+        List<String> notes = new ArrayList<>();
+        readLog(position, line -> warning.matcher(line).results().forEach(found -> notes.add(found.group(1))));
+        return notes;
+    }
+
+    /// Returns the last lines that the log has after a position.
+    List<String> lastLogLines(long position, int count) throws IOException {
         var last = new ArrayDeque<String>();
-        readLog(line -> {
+        readLog(position, line -> {
             last.add(line);
             if (last.size() > count) {
                 last.remove();
@@ -128,9 +141,10 @@ public record LocalMember(Path folder, int number) {
 
     /// Passes each line of the log to the consumer. It avoids [Files#lines], which would fail on
     /// the incomplete character that a killed process may leave.
-    private void readLog(Consumer<String> lines) throws IOException {
-        try (var reader = new BufferedReader(new FileReader(log().toFile(), StandardCharsets.UTF_8))) {
-            reader.lines().forEach(lines);
+    private void readLog(long position, Consumer<String> lines) throws IOException {
+        try (var file = Files.newByteChannel(log())) {
+            var text = new InputStreamReader(Channels.newInputStream(file.position(position)), StandardCharsets.UTF_8);
+            new BufferedReader(text).lines().forEach(lines);
         }
     }
 }
