@@ -184,8 +184,12 @@ public record ClusterFolder(Path path) {
                 serving.add(member);
             }
         }
+        String host = MemberSettings.saved(this, System.getenv()).listenHosts().stream()
+                .findFirst()
+                .filter(first -> !MemberSettings.isWildcard(first))
+                .orElse(LocalMember.HOST);
         return LocalProtocol.find(label)
-                .map(protocol -> String.join("%n%13sor ".formatted(""), protocol.hints(serving, addresses)))
+                .map(protocol -> String.join("%n%13sor ".formatted(""), protocol.hints(serving, addresses, host)))
                 .orElse(String.join(",", addresses));
     }
 

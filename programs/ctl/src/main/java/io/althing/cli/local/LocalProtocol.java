@@ -63,14 +63,14 @@ public record LocalProtocol(String label, List<Port> ports, List<String> flags) 
     ///
     /// @param members the members that serve the protocol
     /// @param addresses the addresses of the main port on those members
-    List<String> hints(List<LocalMember> members, List<String> addresses) {
+    /// @param host the host of the other ports
+    List<String> hints(List<LocalMember> members, List<String> addresses, String host) {
         List<String> hints = new ArrayList<>(List.of(ports.getFirst().hint + join(addresses)));
-        String host = addresses.getFirst().replaceFirst("\\d+$", "");
         for (Port port : ports.subList(1, ports.size())) {
             if (!port.hint.isEmpty()) {
                 hints.add(port.hint
                         + port.join(members.stream()
-                                .map(member -> host + port.at(member))
+                                .map(member -> host + ":" + port.at(member))
                                 .toList()));
             }
         }
