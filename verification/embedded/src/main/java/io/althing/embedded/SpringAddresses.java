@@ -10,6 +10,7 @@ import org.springframework.core.env.PropertySource;
 /// Supplies the addresses of a cluster to Spring, in place of those in the application's own files.
 final class SpringAddresses {
     private static final String NAME = "embeddedAlthing";
+    private static final String RETAINED = "spring.cloud.refresh.additional-property-sources-to-retain";
 
     /// The settings of the test that runs on this thread. [SpringTestSupport] sets them, because Spring
     /// Boot's listeners do not know the test for which an application starts.
@@ -30,6 +31,9 @@ final class SpringAddresses {
             }
         }
         replaceSeataClusters(environment, properties);
+        // For a refresh, Spring Cloud builds a new environment, which Seata then keeps using.
+        String retained = environment.getProperty(RETAINED, "");
+        properties.put(RETAINED, retained.contains(NAME) ? retained : (NAME + "," + retained).replaceFirst(",$", ""));
         environment.getPropertySources().addFirst(new MapPropertySource(NAME, properties));
     }
 

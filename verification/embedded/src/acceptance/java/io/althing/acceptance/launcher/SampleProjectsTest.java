@@ -124,9 +124,10 @@ class SampleProjectsTest {
                         "-Dalthing.version=" + ProgramFolder.version(LauncherTest.CHECKOUT),
                         "-Dalthing.platform=linux-"
                                 + System.getProperty("os.arch").replace("amd64", "x86_64"),
+                        "-Djvm=" + home + "/bin/java",
                         // The clients of Nacos and RocketMQ keep files in the user's home.
                         "-DargLine=-XX:TieredStopAtLevel=1 -Duser.home=" + project)
-                .environment("JAVA_HOME", home)
+                .environment("JAVA_HOME", System.getProperty("java.home"))
                 .environment("XDG_CACHE_HOME", root.resolve("cache").toString())
                 .environment("MAVEN_OPTS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC")
                 .limit(Duration.ofMinutes(15));
