@@ -32,6 +32,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -202,22 +204,38 @@ class TrustedProxyTest {
 
     @Test
     void theFirstPortOfEveryProtocolKnowsTheClientBehindABalancer() throws Exception {
-        String listClients = request("POST /ui/clients", "{}", "Content-Type: application/json");
-        int number = 100;
-        for (ProtocolModule module : ProtocolModules.installed()) {
-            if (!server.protocolAddresses(module.name()).isEmpty()) {
-                String client = "203.0.113." + ++number;
-                // A connection is closed if it stays silent for ten seconds, so a slow machine needs several.
-                String listed = "";
-                for (int i = 0; i < 100 && !listed.contains(client); i++) {
-                    try (Socket _ = connect(port(module.name()), from(client))) {
-                        listed = once(clientPort(), "", listClients);
-                    }
-                }
-                assertThat(listed).contains("\"protocol\":\"" + module.name() + "\",\"address\":\"" + client + "\"");
+        List<String> protocols = ProtocolModules.installed().stream()
+                .map(ProtocolModule::name)
+                .filter(name -> !server.protocolAddresses(name).isEmpty())
+                .toList();
+        List<String> expected = protocols.stream()
+                .map(name -> "\"protocol\":\"" + name + "\",\"address\":\"203.0.113.1\"")
+                .toList();
+        // The console reuses its last list for a while, and the member reads the headers in any order.
+        long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(MILLIS_MAX);
+        String listed = listedClients(protocols);
+        while (!expected.stream().allMatch(listed::contains) && System.nanoTime() - endNanos < 0) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
+            listed = listedClients(protocols);
+        }
+        assertThat(protocols).hasSizeGreaterThan(8);
+        assertThat(listed).contains(expected);
+    }
+
+    /// Returns the console's list of clients while each protocol has a connection from a balancer. The
+    /// connections are new each time, because a member closes silent ones after ten seconds.
+    private static String listedClients(List<String> protocols) throws IOException {
+        List<Socket> open = new ArrayList<>();
+        try {
+            for (String protocol : protocols) {
+                open.add(connect(port(protocol), from("203.0.113.1")));
+            }
+            return once(clientPort(), "", request("POST /ui/clients", "{}", "Content-Type: application/json"));
+        } finally {
+            for (Socket socket : open) {
+                socket.close();
             }
         }
-        assertThat(number).isGreaterThan(108);
     }
 
     @Test
