@@ -1,6 +1,6 @@
 package shop;
 
-import io.seata.spring.annotation.GlobalTransactional;
+import org.apache.seata.spring.annotation.GlobalTransactional;
 import org.springframework.stereotype.Service;
 
 /** Places each order in a global transaction. */

@@ -61,7 +61,15 @@ class SampleProjectsTest {
     @CsvSource({"boot-2.7, stream, 8", "boot-3.5, template, 17", "boot-4, template, 17"})
     void aShopOnSpringBootWorksBeforeAndAfterTheLeaderIsKilled(String pom, String messages, int java)
             throws IOException {
-        ChildProgram maven = maven(List.of(), project(pom, "shop", messages), java);
+        Path project = project(pom, "shop", messages);
+        if (java == 8) {
+            // This generation of the starters has Seata 1, whose packages had another name.
+            for (String name : List.of("Stock", "MemoryStock", "Orders")) {
+                Path source = project.resolve("src/main/java/shop/" + name + ".java");
+                Files.writeString(source, Files.readString(source).replace("org.apache.seata", "io.seata"));
+            }
+        }
+        ChildProgram maven = maven(List.of(), project, java);
         if (!hasServer) {
             EmbeddedServer.main(new String[] {
                 LauncherTest.CHECKOUT.toString(), repository.path().toString()
