@@ -287,10 +287,11 @@ public final class ConfigCheck {
     /// canary's changes.
     private SortedMap<String, String> ofCanary(NamespaceId id, Canary canary, long current) {
         var changed = ofRelease(id, canary.release());
-        if (canary.base() == 0 || current == 0) {
+        if (current == 0) {
             return changed;
         }
-        var base = ofRelease(id, canary.base());
+        // If the canary began before the first release, all of its items are changes.
+        SortedMap<String, String> base = canary.base() == 0 ? new TreeMap<>() : ofRelease(id, canary.base());
         var items = ofRelease(id, current);
         var names = new TreeSet<>(base.keySet());
         names.addAll(changed.keySet());
