@@ -69,18 +69,34 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
         synchronized (this) {
             inProgress++;
         }
-        reads.readInOrder(this, caller, () -> checkPermission(id), this::renew, this::fail);
+        reads.readInOrder(this, caller, () -> checkPermission(id), this::renewOrCatchUp, this::fail);
     }
 
     /// @param visibleId see [SessionsService#visibleLease]
-    private record Renewal(long id, long visibleId, long revision) {}
+    /// @param isOwnerUnknown see [SessionsService#isOwnerUnknown]
+    private record Renewal(long id, long visibleId, boolean isOwnerUnknown, long revision) {}
 
     /// Checks that the caller may renew a lease.
     private Renewal checkPermission(long id) {
+        boolean isOwnerUnknown = SessionsService.isOwnerUnknown(member, caller, id);
         long visibleId = SessionsService.visibleLease(member, caller, id);
         RequestErrors.throwIfFailed(
                 SessionsService.toRenew(member, visibleId).check(member.store().authorizer(), caller));
-        return new Renewal(id, visibleId, member.store().revision());
+        return new Renewal(id, visibleId, isOwnerUnknown, member.store().revision());
+    }
+
+    private void renewOrCatchUp(Renewal renewal) {
+        if (!renewal.isOwnerUnknown()) {
+            renew(renewal);
+            return;
+        }
+        member.awaitLinearizable(outcome -> {
+            if (outcome instanceof Outcome.Unavailable<?> unavailable) {
+                fail(RequestErrors.explained(unavailable));
+            } else {
+                reads.readInOrder(this, caller, () -> checkPermission(renewal.id()), this::renew, this::fail);
+            }
+        });
     }
 
     private void renew(Renewal renewal) {

@@ -30,12 +30,14 @@ import io.althing.node.Outcome;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.encoding.Utf8Text;
+import io.althing.platform.error.Outcomes;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.error.RequestException;
 import io.althing.platform.grpc.LeaseRules;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.platform.read.ReadPermission;
 import io.althing.platform.read.StateAccess;
+import io.althing.store.StoreView;
 import io.althing.store.auth.Caller;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
@@ -85,11 +87,18 @@ public final class SessionsService extends SessionsGrpc.SessionsImplBase {
         if (!member.store().authorizer().isLeaseConcealed(caller, lease)) {
             return lease;
         }
-        // A lease that this member lacks may be so new that only the leader has it.
         KeyspaceView keys = member.store().keys(CoordinationModule.NUMBER);
-        return !keys.hasLease(lease) || Objects.equals(new CoordinationQueries(keys).userOf(lease), caller.user())
+        return keys.hasLease(lease) && Objects.equals(new CoordinationQueries(keys).userOf(lease), caller.user())
                 ? lease
                 : 0;
+    }
+
+    /// Returns whether this member must catch up with the leader before [#visibleLease] is right. A
+    /// lease that it lacks may be so new that only the leader has it, and may be the caller's or that
+    /// of another team. This method reads the store.
+    public static boolean isOwnerUnknown(Member member, Caller caller, long lease) {
+        return member.store().authorizer().isLeaseConcealed(caller, lease)
+                && !member.store().keys(CoordinationModule.NUMBER).hasLease(lease);
     }
 
     @Override
@@ -134,11 +143,23 @@ public final class SessionsService extends SessionsGrpc.SessionsImplBase {
         respond(
                 call,
                 () -> reads.read(caller, () -> {
-                            requireRenewable(caller, session);
-                            return session;
+                            boolean isUnknown = isOwnerUnknown(member, caller, session);
+                            if (!isUnknown) {
+                                requireRenewable(caller, session);
+                            }
+                            return isUnknown;
                         })
-                        .thenCompose(this::renew)
+                        .thenCompose(isUnknown -> isUnknown ? renewWhenCaughtUp(caller, session) : renew(session))
                         .thenCompose(ttlSeconds -> reads.read(caller, () -> renewed(session, ttlSeconds))));
+    }
+
+    private CompletableFuture<Long> renewWhenCaughtUp(Caller caller, long session) {
+        return Outcomes.<StoreView>of(member::awaitLinearizable)
+                .thenCompose(_ -> context.cacheFirstReads().read(caller, () -> {
+                    requireRenewable(caller, session);
+                    return session;
+                }))
+                .thenCompose(this::renew);
     }
 
     private void requireRenewable(Caller caller, long session) {
