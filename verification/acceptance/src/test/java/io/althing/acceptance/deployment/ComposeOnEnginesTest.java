@@ -86,6 +86,8 @@ class ComposeOnEnginesTest {
                 var sibling = ClientProbe.start(folder, Way.SIBLING, inSibling, named)) {
             host.assertAsDocumented();
             sibling.assertAsDocumented();
+            // Whether it fails over depends on its cache of names: see the reason in reachability.md.
+            sibling.without("nacos-1");
             for (String member : MEMBERS) {
                 sandbox.run("docker-compose stop " + member);
                 host.assertAsDocumentedWithoutAMember();

@@ -81,8 +81,7 @@ public final class ClientProbe implements AutoCloseable {
         return new ClientProbe(way, folder, program);
     }
 
-    /// Leaves out clients, named as in the first column of the table. Call this before the first
-    /// round.
+    /// Leaves out clients, named as in the first column of the table, from all further rounds.
     public ClientProbe without(String... ids) {
         Stream.of(ids).map(ClientKind::of).forEach(clients::remove);
         return this;
