@@ -207,6 +207,11 @@ public final class StateAccess<O> {
         return readers.member.store().authorizer().isLeaseUnlisted(caller, lease);
     }
 
+    /// Returns whether a caller must get the response for an absent lease, because a refusal would confirm it.
+    public boolean isLeaseConcealed(Caller caller, long lease) {
+        return readers.member.store().authorizer().isLeaseConcealed(caller, lease);
+    }
+
     /// Returns whether a caller has a permission now.
     public boolean mayRead(Caller caller, ReadPermission permission) {
         return permission.check(readers.member.store().authorizer(), caller) == null;

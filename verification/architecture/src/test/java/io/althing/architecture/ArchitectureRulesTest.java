@@ -168,6 +168,7 @@ class ArchitectureRulesTest {
                 Map.entry("server", BELOW_FEATURES + " protocol.etcd agent backup journal cli client lab"),
                 Map.entry("lab", "raft gossip store format.json"),
                 Map.entry("api", ""),
+                Map.entry("embedded", ""),
                 Map.entry("client", "api"),
                 Map.entry("format.json", ""),
                 Map.entry("format.hcl", "format.json"),
@@ -186,7 +187,8 @@ class ArchitectureRulesTest {
                 Map.entry("example.transfer", "client testkit"),
                 Map.entry(
                         "testkit",
-                        "api cli client server platform node raft store feature.coordination feature.kubernetes"),
+                        "api cli client embedded server platform node raft store feature.coordination"
+                                + " feature.kubernetes"),
                 Map.entry("bench", "api client testkit"),
                 Map.entry("simulation", "raft gossip journal store node platform"),
                 Map.entry(
@@ -447,6 +449,9 @@ class ArchitectureRulesTest {
         check(noClasses()
                 .that()
                 .resideOutsideOfPackage("io.althing.spring..")
+                // Only Spring itself loads these.
+                .and()
+                .haveNameNotMatching("io.althing.embedded.Spring.*")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("org.springframework..", "net.javacrumbs..")
@@ -716,7 +721,8 @@ class ArchitectureRulesTest {
     void outboundHttpUsesTheJdkClientWherePossible() {
         check(noClasses()
                 .that()
-                .resideOutsideOfPackage("io.althing.bench..")
+                // Java 8 has no other client.
+                .resideOutsideOfPackages("io.althing.bench..", "io.althing.embedded")
                 .should()
                 .dependOnClassesThat()
                 .haveNameMatching(".*\\.Https?URLConnection|(okhttp3|org\\.apache\\.(hc|http))\\..*"));

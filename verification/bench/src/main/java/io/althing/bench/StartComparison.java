@@ -1,11 +1,10 @@
 package io.althing.bench;
 
-import io.althing.server.FirstRequests;
 import io.althing.testkit.TestCluster;
 import io.althing.testkit.peer.NacosServer;
 import io.althing.testkit.process.ChildProgram;
+import io.althing.testkit.process.EachProtocol;
 import io.althing.testkit.process.FileTrees;
-import io.althing.testkit.process.Polling;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,8 +19,6 @@ import java.util.Map;
 /// `NACOS_HOME` is set, each round also measures the time until a new Nacos serves.
 final class StartComparison {
     private static final int ROUNDS = 5;
-    private static final Duration LIMIT = Duration.ofMinutes(3);
-    private static final Duration RETRY = Duration.ofMillis(10);
 
     private StartComparison() {}
 
@@ -63,22 +60,8 @@ final class StartComparison {
                 .withCommand(_ -> ChildProgram.of(folder.resolve("bin/althing").toString()))) {
             long beginNanos = System.nanoTime();
             cluster.restart(0);
-            for (FirstRequests.Request request : FirstRequests.ALL) {
-                int port = request.flag().isEmpty() ? cluster.clientPort(0) : cluster.protocolPort(0, request.flag());
-                if (!Polling.isTrueWithin(LIMIT, RETRY, () -> succeeds(request, port))) {
-                    throw new IOException(archive + " does not answer " + request.protocol() + cluster.logs());
-                }
-            }
+            EachProtocol.awaitResponses(flag -> flag.isEmpty() ? cluster.clientPort(0) : cluster.protocolPort(0, flag));
             return Duration.ofNanos(System.nanoTime() - beginNanos).toMillis();
-        }
-    }
-
-    private static boolean succeeds(FirstRequests.Request request, int port) {
-        try {
-            request.send(port);
-            return true;
-        } catch (IOException _) {
-            return false;
         }
     }
 

@@ -1,6 +1,7 @@
 package io.althing.protocol.etcd;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.althing.feature.coordination.service.LeaseVisibility;
 import io.althing.feature.coordination.service.SessionsService;
 import io.althing.feature.coordination.state.CoordinationModule;
 import io.althing.feature.coordination.state.CoordinationQueries;
@@ -72,21 +73,23 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
         reads.readInOrder(this, caller, () -> checkPermission(id), this::renewOrCatchUp, this::fail);
     }
 
-    /// @param visibleId see [SessionsService#visibleLease]
-    /// @param isOwnerUnknown see [SessionsService#isOwnerUnknown]
-    private record Renewal(long id, long visibleId, boolean isOwnerUnknown, long revision) {}
+    private record Renewal(long id, LeaseVisibility visibility, long revision) {
+        long visibleId() {
+            return visibility.idOf(id);
+        }
+    }
 
     /// Checks that the caller may renew a lease.
     private Renewal checkPermission(long id) {
-        boolean isOwnerUnknown = SessionsService.isOwnerUnknown(member, caller, id);
-        long visibleId = SessionsService.visibleLease(member, caller, id);
-        RequestErrors.throwIfFailed(
-                SessionsService.toRenew(member, visibleId).check(member.store().authorizer(), caller));
-        return new Renewal(id, visibleId, isOwnerUnknown, member.store().revision());
+        var visibility = LeaseVisibility.of(
+                member, caller, id, member.store().authorizer().isLeaseConcealed(caller, id));
+        RequestErrors.throwIfFailed(SessionsService.toRenew(member, visibility.idOf(id))
+                .check(member.store().authorizer(), caller));
+        return new Renewal(id, visibility, member.store().revision());
     }
 
     private void renewOrCatchUp(Renewal renewal) {
-        if (!renewal.isOwnerUnknown()) {
+        if (renewal.visibility() != LeaseVisibility.UNKNOWN) {
             renew(renewal);
             return;
         }

@@ -21,14 +21,17 @@ record Gap(String from, List<String> to, String reason) {
             "io.micrometer.",
             "only an application that has Micrometer uses these classes");
 
-    static final List<Gap> EMBEDDED = of(
+    private static final List<Gap> FRAMEWORKS_OF_EMBEDDED = of(
             "embedded.",
-            "AlthingContainer ContainerRunner JUnitExtension SpringAddresses SpringBootListener SpringTestSupport",
-            "com.github.dockerjava. org.junit. org.springframework. org.testcontainers.",
+            "AlthingContainer ContainerRunner SpringAddresses SpringBootListener SpringTestSupport",
+            "com.github.dockerjava. org.springframework. org.testcontainers.",
             "it is loaded only if the user's project has that library");
 
+    static final List<Gap> EMBEDDED =
+            join(FRAMEWORKS_OF_EMBEDDED, of("embedded.", "JUnitExtension", "org.junit.", "only JUnit loads it"));
+
     static final List<Gap> TEST_KIT = join(
-            EMBEDDED,
+            FRAMEWORKS_OF_EMBEDDED,
             MICROMETER,
             of("testkit.process.", "TestSlots", "org.junit.platform.", "only JUnit's launcher loads it"));
 
@@ -83,7 +86,6 @@ record Gap(String from, List<String> to, String reason) {
             spring("boot.AlthingJsonAutoConfiguration json.Jackson3Codec", "tools.jackson."),
             spring("boot3.AlthingBoot3AutoConfiguration$WithJackson boot3.Jackson2Codec", "com.fasterxml.jackson."),
             spring("boot3.Boot3LockRegistry integration.AlthingLockRegistry", "org.springframework.integration."),
-            spring("messaging.AsyncResults", "org.reactivestreams."),
             spring("propagation.FeignHeaders", "feign."),
             spring(
                     "propagation.RestClientHeaders propagation.WebClientHeaders",
@@ -99,10 +101,11 @@ record Gap(String from, List<String> to, String reason) {
                     "org.springframework.cloud.context.scope.refresh.RefreshScope",
                     "it is loaded only for a bean in Spring Cloud's scope `refresh`"));
 
-    /// Maven lists `spring-tx` for the starter's own module, because its tests need that library.
-    /// So only the example, which depends on the starter as an application does, shows this gap.
+    /// Maven lists `spring-tx` and Reactive Streams for the starter's own module, because its tests need them.
+    /// So only the example, which depends on the starter as an application does, shows these gaps.
     static final List<Gap> SPRING_APPLICATION = join(
             SPRING,
+            spring("messaging.AsyncResults", "org.reactivestreams."),
             spring("boot.AlthingTransactionsAutoConfiguration$WithDatabase", "org.springframework.transaction."));
 
     boolean covers(Reference reference) {

@@ -30,14 +30,12 @@ import io.althing.node.Outcome;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.encoding.Utf8Text;
-import io.althing.platform.error.Outcomes;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.error.RequestException;
 import io.althing.platform.grpc.LeaseRules;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.platform.read.ReadPermission;
 import io.althing.platform.read.StateAccess;
-import io.althing.store.StoreView;
 import io.althing.store.auth.Caller;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
@@ -79,26 +77,6 @@ public final class SessionsService extends SessionsGrpc.SessionsImplBase {
                     ? CommandResult.Failure.LEASE_NOT_FOUND
                     : authorizer.checkLeaseRenewal(caller, lease, new CoordinationQueries(keys).userOf(lease));
         };
-    }
-
-    /// Returns the id with which to look up a lease for a caller. It is 0, which no lease has, if the
-    /// caller must not learn that the lease exists. This method reads the store.
-    public static long visibleLease(Member member, Caller caller, long lease) {
-        if (!member.store().authorizer().isLeaseConcealed(caller, lease)) {
-            return lease;
-        }
-        KeyspaceView keys = member.store().keys(CoordinationModule.NUMBER);
-        return keys.hasLease(lease) && Objects.equals(new CoordinationQueries(keys).userOf(lease), caller.user())
-                ? lease
-                : 0;
-    }
-
-    /// Returns whether this member must catch up with the leader before [#visibleLease] is right. A
-    /// lease that it lacks may be so new that only the leader has it, and may be the caller's or that
-    /// of another team. This method reads the store.
-    public static boolean isOwnerUnknown(Member member, Caller caller, long lease) {
-        return member.store().authorizer().isLeaseConcealed(caller, lease)
-                && !member.store().keys(CoordinationModule.NUMBER).hasLease(lease);
     }
 
     @Override
@@ -143,7 +121,7 @@ public final class SessionsService extends SessionsGrpc.SessionsImplBase {
         respond(
                 call,
                 () -> reads.read(caller, () -> {
-                            boolean isUnknown = isOwnerUnknown(member, caller, session);
+                            boolean isUnknown = visibility(caller, session) == LeaseVisibility.UNKNOWN;
                             if (!isUnknown) {
                                 requireRenewable(caller, session);
                             }
@@ -154,16 +132,19 @@ public final class SessionsService extends SessionsGrpc.SessionsImplBase {
     }
 
     private CompletableFuture<Long> renewWhenCaughtUp(Caller caller, long session) {
-        return Outcomes.<StoreView>of(member::awaitLinearizable)
-                .thenCompose(_ -> context.cacheFirstReads().read(caller, () -> {
+        return access.read(caller, ReadPermission.ANY_USER, _ -> {
                     requireRenewable(caller, session);
                     return session;
-                }))
+                })
                 .thenCompose(this::renew);
     }
 
+    private LeaseVisibility visibility(Caller caller, long session) {
+        return LeaseVisibility.of(member, caller, session, access.isLeaseConcealed(caller, session));
+    }
+
     private void requireRenewable(Caller caller, long session) {
-        long visible = visibleLease(member, caller, session);
+        long visible = visibility(caller, session).idOf(session);
         access.require(caller, toRenew(member, visible));
         if (visible != session) {
             throw sessionLost(session);
