@@ -31,6 +31,8 @@ final class ReadingTeam {
     private static final List<Pattern> VARYING = Stream.of(
                     "(?i)\\b(date)=\\[[^\\]]*",
                     "(lastRefTime\":|(?:time|since)Millis\":\"|, id: |hostmaster\\S+ )\\d+",
+                    // The age in a table of Kubernetes' objects.
+                    "(,\")(\\d+[ms])+(?=\")",
                     "(per-second\"),\"used\":\"\\d+\"",
                     // The last zxid is a total of the tree. Each response of ZooKeeper has it in its header.
                     "^(\\{\"zxid\":\")\\d+",

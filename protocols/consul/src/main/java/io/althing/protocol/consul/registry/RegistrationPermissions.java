@@ -11,7 +11,6 @@ import io.althing.platform.error.RequestException;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.store.data.Bytes;
-import io.althing.store.module.AsciiCase;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -62,11 +61,14 @@ public final class RegistrationPermissions {
                 // An agent's token counts only for the agent's own node. It may also write other nodes, but that is
                 // meant only for reporting that they have failed.
                 if (!node.equals(call.otherAgent()) || !call.mayWrite(agent, RegistryView.nodeName(node))) {
-                    // The stored spelling of a node would confirm it.
-                    String shown = call.permissions().isInTeam() ? AsciiCase.lower(node) : node;
+                    // Which of the checks refuses a request depends on whether the node exists. So a team gets
+                    // the same text from all of them.
+                    if (call.permissions().isInTeam()) {
+                        throw ApiException.permissionDenied();
+                    }
                     throw new ApiException(
                             403,
-                            "Permission denied: this needs WRITE for " + RegistryView.nodeName(shown)
+                            "Permission denied: this needs WRITE for " + RegistryView.nodeName(node)
                                     + ". Or register at the node's agent, whose --token must have it");
                 }
             }
