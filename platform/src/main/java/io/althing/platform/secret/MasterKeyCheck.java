@@ -45,6 +45,7 @@ public final class MasterKeyCheck implements MetricsSource {
 
     private volatile Map<String, Problem> problems = Map.of();
     private volatile @Nullable CurrentKey currentKey;
+    private volatile boolean hasChecked;
 
     // The following fields are used only on the thread of the timers.
     private CompletableFuture<?> running = CompletableFuture.completedFuture(null);
@@ -114,6 +115,7 @@ public final class MasterKeyCheck implements MetricsSource {
         });
         problems = found;
         currentKey = findCurrentKey();
+        hasChecked = true;
     }
 
     private @Nullable CurrentKey findCurrentKey() {
@@ -159,7 +161,10 @@ public final class MasterKeyCheck implements MetricsSource {
     @Override
     public void writeMetrics(PrometheusText out) {
         out.gauge("althing_master_key_current", "The master key with which this member encrypts.");
-        if (currentKey instanceof CurrentKey(var name, var fingerprint)) {
+        if (own != null && !hasChecked) {
+            // Without a sample, `ctl doctor` would conclude that this member has no master key.
+            out.sample(0, "master_key", "", "fingerprint", "");
+        } else if (currentKey instanceof CurrentKey(var name, var fingerprint)) {
             out.sample(1, "master_key", name, "fingerprint", fingerprint);
         }
         out.gauge(

@@ -57,6 +57,16 @@ class MasterKeyCheckTest {
     }
 
     @Test
+    void aMemberWithKeysSaysSoBeforeItsFirstCheck() throws IOException {
+        MasterKeyCheck member = member(FIRST);
+        var before = new PrometheusText();
+        member.writeMetrics(before);
+
+        assertThat(before.toString()).contains("current{master_key=\"\",fingerprint=\"\"} 0");
+        assertThat(metrics(member)).contains("current{master_key=\"2020-01-01\"").doesNotContain("master_key=\"\"");
+    }
+
+    @Test
     void aNewKeyIsAcceptedOnlyBesideAKeyOfTheCluster() throws IOException {
         encrypt(member(FIRST));
         assertThatIOException()

@@ -200,6 +200,9 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
                                 fingerprint.isEmpty() ? name : name + " with the fingerprint " + fingerprint,
                                 _ -> new ArrayList<>())
                         .add(member.name());
+            } else if (metrics.isZero(CURRENT_KEY)) {
+                all.add(Finding.about("master-key", member.name())
+                        .unknown("it has not checked its master key yet", "run `ctl doctor` again in a few seconds"));
             } else if (member.isComplete() && !metrics.isPartial() && !metrics.isZero("althing_caught_up")) {
                 // A member reports its key only after it has caught up.
                 membersByKey

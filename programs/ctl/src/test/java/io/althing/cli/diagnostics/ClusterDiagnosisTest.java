@@ -696,6 +696,18 @@ class ClusterDiagnosisTest {
     }
 
     @Test
+    void aMemberThatHasNotCheckedItsMasterKeyYetDoesNotCountAsWithoutOne() {
+        String key = HEALTHY + "althing_master_key_current{master_key=\"k\",fingerprint=\"aa\"} 1\n";
+        String unchecked = HEALTHY + "althing_master_key_current{master_key=\"\",fingerprint=\"\"} 0\n";
+
+        assertOnly(
+                Finding.Grade.UNKNOWN,
+                "master-key",
+                "has not checked",
+                findings(report(healthy(1), key, 0), report(healthy(2), key, 0), report(healthy(3), unchecked, 0)));
+    }
+
+    @Test
     void aMemberWithoutAMasterKeyIsReported() {
         String key = HEALTHY + "althing_master_key_current{master_key=\"k\",fingerprint=\"aa\"} 1\n";
 
