@@ -19,6 +19,11 @@ final class FailedTests {
     private static final int LINES_MAX = 60;
     private static final int FAILURES_MAX = 10;
     private static final int MESSAGE_LINES_MAX = 6;
+
+    /// The output of a program usually names the cause at its end, so the end of a long message is
+    /// shown too.
+    private static final int MESSAGE_END_LINES_MAX = 12;
+
     private static final int FRAMES_MAX = 3;
 
     private final List<Failure> failures = new ArrayList<>();
@@ -88,10 +93,20 @@ final class FailedTests {
             if (line.startsWith("\t") && (text.startsWith("at ") || text.startsWith("... "))) {
                 hasFrames = true;
                 readFrame(line);
-            } else if (++messageLines <= MESSAGE_LINES_MAX) {
-                lines.add("  " + text);
+            } else if (!hasFrames) {
+                readMessage(text);
             }
             return lines.size() < LINES_MAX;
+        }
+
+        private void readMessage(String text) {
+            lines.add("  " + text);
+            if (++messageLines > MESSAGE_LINES_MAX + 1 + MESSAGE_END_LINES_MAX) {
+                int gap = lines.size() - MESSAGE_END_LINES_MAX - 2;
+                lines.remove(gap + 1);
+                int omitted = messageLines - MESSAGE_LINES_MAX - MESSAGE_END_LINES_MAX;
+                lines.set(gap, "  (" + omitted + " lines are omitted)");
+            }
         }
 
         /// Keeps the first few frames in Althing's code, and also the first frame in a test class,

@@ -52,6 +52,18 @@ class FailedTestsTest {
     }
 
     @Test
+    void aLongMessageIsShownWithItsBeginningAndItsEnd() {
+        var output = new StringBuilder("[ERROR] io.althing.KvTest.put -- Time elapsed: 1 s <<< ERROR!\n");
+        for (int line = 1; line <= 100; line++) {
+            output.append("line ").append(line).append('\n');
+        }
+
+        assertThat(summary(output.toString()).lines().map(String::strip))
+                .containsSequence("line 6", "(82 lines are omitted)", "line 89")
+                .endsWith("line 100");
+    }
+
+    @Test
     void theSummaryIsBounded() {
         String failure = "[ERROR] io.althing.KvTest -- Time elapsed: 1 s <<< ERROR!\n"
                 + ("Caused by: " + "x".repeat(1_000) + "\n").repeat(100);

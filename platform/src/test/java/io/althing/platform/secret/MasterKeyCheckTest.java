@@ -63,7 +63,9 @@ class MasterKeyCheckTest {
         member.writeMetrics(before);
 
         assertThat(before.toString()).contains("current{master_key=\"\",fingerprint=\"\"} 0");
-        assertThat(metrics(member)).contains("current{master_key=\"2020-01-01\"").doesNotContain("master_key=\"\"");
+        assertThat(metrics(member))
+                .contains("current{master_key=\"2020-01-01\"")
+                .doesNotContain("master_key=\"\"");
     }
 
     @Test
