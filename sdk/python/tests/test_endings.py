@@ -135,8 +135,11 @@ class EndingsTest(unittest.TestCase):
                     use()
                 except RuntimeError as error:
                     print(error, flush=True)
+            # Threads that gRPC has restarted would abort the child now and then.
+            print("threads:", len(os.listdir("/proc/self/task")) if sys.platform == "linux" else 1, flush=True)
             os._exit(0)
         """)
+        self.assertIn("threads: 1\n", program.stdout, program.stderr)
         self.assertEqual(program.stdout.count("this process was forked"), 4, program.stderr)
 
     def test_a_second_event_loop_is_rejected(self):

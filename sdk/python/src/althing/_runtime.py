@@ -3,9 +3,12 @@
 import os
 import sys
 import threading
+from collections.abc import Iterator
+from contextlib import contextmanager
 
 # The process that has first used gRPC for a client. A forked child inherits gRPC's state, but not its threads.
 _owner: int | None = None
+_FORK_SUPPORT = "GRPC_ENABLE_FORK_SUPPORT"
 
 
 def require_same_process() -> None:
@@ -15,6 +18,23 @@ def require_same_process() -> None:
             "this process was forked after a client of Althing had been used, and gRPC does not survive a fork: "
             'use the first client after the fork, or start processes with the method "spawn"'
         )
+
+
+@contextmanager
+def without_fork_handlers() -> Iterator[None]:
+    """Keeps gRPC from restarting its threads in forked children, if this block creates the process' first channel.
+
+    While a client has open calls, those threads can abort a child, even one that never uses gRPC. gRPC reads the
+    variable only once, so it is removed again, and other programs do not inherit it. A value of the user is kept.
+    """
+    if _FORK_SUPPORT in os.environ:
+        yield
+        return
+    os.environ[_FORK_SUPPORT] = "0"
+    try:
+        yield
+    finally:
+        os.environ.pop(_FORK_SUPPORT, None)
 
 
 def require_supported() -> None:

@@ -20,7 +20,7 @@ from google.protobuf.message import Message
 from grpc import StatusCode
 
 from . import errors
-from ._runtime import claim_process, require_supported
+from ._runtime import claim_process, require_supported, without_fork_handlers
 from .etcd import etcd_pb2
 
 if TYPE_CHECKING:
@@ -185,11 +185,12 @@ class Transport:
         self.require_usable()
         member, url = self._preferred, self._urls[self._preferred]
         if member not in self._channels:
-            self._channels[member] = (
-                grpc.aio.secure_channel(url.netloc, grpc.ssl_channel_credentials(*self._pems), _CHANNEL_OPTIONS)
-                if url.scheme == "https"
-                else grpc.aio.insecure_channel(url.netloc, _CHANNEL_OPTIONS)
-            )
+            with without_fork_handlers():
+                self._channels[member] = (
+                    grpc.aio.secure_channel(url.netloc, grpc.ssl_channel_credentials(*self._pems), _CHANNEL_OPTIONS)
+                    if url.scheme == "https"
+                    else grpc.aio.insecure_channel(url.netloc, _CHANNEL_OPTIONS)
+                )
         return member, self._channels[member]
 
     def reached(self) -> None:
