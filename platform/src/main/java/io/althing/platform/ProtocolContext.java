@@ -30,6 +30,7 @@ import io.althing.platform.grpc.RetirementInterceptor;
 import io.althing.platform.grpc.WriteSourceInterceptor;
 import io.althing.platform.metrics.CertificateMetrics;
 import io.althing.platform.metrics.PrometheusText;
+import io.althing.platform.read.ArrivalOrder;
 import io.althing.platform.read.CacheFirstReads;
 import io.althing.platform.read.ReadQueue;
 import io.althing.platform.read.Revocations;
@@ -99,6 +100,7 @@ public final class ProtocolContext implements AutoCloseable {
     private final ExecutorService blockingExecutor;
     private final StateReaders stateReaders;
     private final CacheFirstReads cacheFirstReads;
+    private final ArrivalOrder arrivalOrder;
     private final MemberControllers controllers;
     private final Map<Class<?>, Object> shared;
 
@@ -149,6 +151,7 @@ public final class ProtocolContext implements AutoCloseable {
                 timers, userMeters::sample, sampleMillis, sampleMillis, TimeUnit.MILLISECONDS);
         this.stateReaders = new StateReaders(member, userMeters, threads("state-reads"), watchExecutor, timers);
         this.cacheFirstReads = new CacheFirstReads(threads("cache-misses"), member.memory(HeapShare.WORK));
+        this.arrivalOrder = new ArrivalOrder(cacheFirstReads);
         this.controllers = new MemberControllers(member, blockingExecutor, timers, this::provided);
         this.uncheckedPasswords = new UncheckedPasswords();
         this.clientGate = new ClientGate();
@@ -178,6 +181,7 @@ public final class ProtocolContext implements AutoCloseable {
         this.blockingExecutor = whole.blockingExecutor;
         this.stateReaders = whole.stateReaders;
         this.cacheFirstReads = whole.cacheFirstReads;
+        this.arrivalOrder = whole.arrivalOrder;
         this.controllers = whole.controllers;
         this.shared = whole.shared;
     }
@@ -232,6 +236,12 @@ public final class ProtocolContext implements AutoCloseable {
     /// Returns the object with which event loops and timers read this member's local state.
     public CacheFirstReads cacheFirstReads() {
         return cacheFirstReads;
+    }
+
+    /// Returns the object that keeps the requests of a connection in order while one of them waits
+    /// for the disk.
+    public ArrivalOrder arrivalOrder() {
+        return arrivalOrder;
     }
 
     /// Returns the runner of this member's controllers. Controllers get their settings and their

@@ -4,6 +4,7 @@ import at.favre.lib.crypto.bcrypt.BCrypt;
 import at.favre.lib.crypto.bcrypt.LongPasswordStrategies;
 import io.althing.store.data.Digests;
 import io.althing.store.data.Limit;
+import io.althing.store.share.RoundRobinExecutor;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
@@ -30,6 +31,19 @@ public final class PasswordHasher implements AutoCloseable {
     @Limit(of = "password", per = Limit.Per.REQUEST, unit = Limit.Unit.BYTES)
     public static final int BYTES_MAX = 72;
 
+    @Limit(
+            of = "logins from one address that wait for their password to be compared",
+            per = Limit.Per.CONNECTION,
+            beyond = "try later")
+    static final int ADDRESS_WAITING_MAX = 256;
+
+    @Limit(
+            of = "logins that wait for their password to be compared",
+            per = Limit.Per.CLUSTER,
+            shared = true,
+            beyond = "try later")
+    private static final int WAITING_MAX = 1_024;
+
     /// The result of checking a password.
     public enum PasswordCheck {
         CORRECT,
@@ -39,11 +53,11 @@ public final class PasswordHasher implements AutoCloseable {
     }
 
     private final int cost;
-    private final HashingQueue queue = new HashingQueue();
-
-    /// The hashing thread. It gets one task for each entry of `queue`, and that task runs whichever
-    /// entry is next.
     private final ExecutorService hashExecutor;
+
+    /// The addresses of the clients take turns, so a flood of logins from one address delays a login
+    /// from another address by only one hash.
+    private final RoundRobinExecutor turns;
 
     private final LoginDelays delays;
     private final AtomicLong comparisons = new AtomicLong();
@@ -65,6 +79,7 @@ public final class PasswordHasher implements AutoCloseable {
         // takes.
         this.placeholderHash = "$2a$" + (cost < 10 ? "0" : "") + cost + "$abcdefghijklmnopqrstuu" + "0".repeat(31);
         this.hashExecutor = Executors.newSingleThreadExecutor(threads);
+        this.turns = new RoundRobinExecutor(hashExecutor, WAITING_MAX);
     }
 
     /// Hashes a password in the background, and passes the hash to `then` on the hashing thread.
@@ -106,9 +121,11 @@ public final class PasswordHasher implements AutoCloseable {
         execute("", () -> then.accept(!hash.isEmpty() && matches(password, hash)));
     }
 
-    private void execute(String address, Runnable task) {
-        queue.add(address, task);
-        hashExecutor.execute(() -> queue.remove().run());
+    private synchronized void execute(String address, Runnable task) {
+        if (turns.isFullFor(address) || turns.countOf(address) >= ADDRESS_WAITING_MAX) {
+            throw new RejectedExecutionException("too many passwords wait to be hashed");
+        }
+        turns.execute(address, task);
     }
 
     private PasswordCheck verdict(String user, String address, String password, String hash) {

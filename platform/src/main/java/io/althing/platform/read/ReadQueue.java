@@ -1,6 +1,5 @@
 package io.althing.platform.read;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.node.Outcome;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.scope.ScopedThreads;
@@ -8,8 +7,7 @@ import io.althing.platform.scope.WorkScope;
 import io.althing.store.auth.Caller;
 import io.althing.store.memory.MemoryLease;
 import io.althing.store.memory.MemoryPool;
-import io.althing.store.share.FairSlots;
-import io.althing.store.share.RoundRobinQueue;
+import io.althing.store.share.RoundRobinExecutor;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -24,25 +22,16 @@ import java.util.function.Supplier;
 /// Each task leases its memory until it has run, because a cancelled request stays in the queue but
 /// no longer counts towards its connection's memory.
 public final class ReadQueue {
-    private record Task(String user, Runnable work, MemoryLease memory, boolean isLimited) {}
-
     private final String name;
     private final ExecutorService threads;
 
     private final MemoryPool memory;
+    private final RoundRobinExecutor turns;
 
-    @GuardedBy("this")
-    private final RoundRobinQueue<Task> tasks = new RoundRobinQueue<>();
-
-    /// The waiting tasks that count towards the limit.
-    private final FairSlots waiting;
-
-    /// @param threads the workers. They get one task for each entry of the queue, and that task
-    ///     runs whichever entry is next
     ReadQueue(String name, ExecutorService threads, int waitingMax, MemoryPool memory) {
         this.name = name;
         this.threads = threads;
-        this.waiting = new FairSlots(waitingMax);
+        this.turns = new RoundRobinExecutor(threads, waitingMax);
         this.memory = memory;
     }
 
@@ -100,7 +89,7 @@ public final class ReadQueue {
     /// @throws RejectedExecutionException after [#close]
     synchronized boolean offer(Caller caller, Runnable work, long bytes, boolean isLimited) {
         String user = memory.payerOf(Objects.requireNonNullElse(caller.user(), ""));
-        if (isLimited && waiting.isFullFor(user)) {
+        if (isLimited && turns.isFullFor(user)) {
             return false;
         }
         MemoryLease lease = memory.open(user);
@@ -109,27 +98,17 @@ public final class ReadQueue {
         } else if (!lease.tryGrowTo(bytes)) {
             return false;
         }
-        // Submit to the executor first, because it may throw. The worker cannot take the task before this lock is
-        // released.
-        threads.execute(this::runNext);
-        tasks.add(user, new Task(user, work, lease, isLimited));
-        waiting.add(user, isLimited ? 1 : 0);
-        return true;
-    }
-
-    private void runNext() {
-        Task task = remove();
-        try {
-            task.work.run();
-        } finally {
-            task.memory.close();
+        Runnable task = () -> {
+            try (lease) {
+                work.run();
+            }
+        };
+        if (isLimited) {
+            turns.execute(user, task);
+        } else {
+            turns.executeAdmitted(user, task);
         }
-    }
-
-    private synchronized Task remove() {
-        Task task = tasks.remove();
-        waiting.add(task.user, task.isLimited ? -1 : 0);
-        return task;
+        return true;
     }
 
     /// Refuses further tasks. Tasks that are already queued still run.

@@ -42,7 +42,7 @@ public final class CallbackExecutor {
 
     /// Decides whether a watcher's callback runs on the calling thread. That requires the watcher
     /// to have its events in memory, in which case the caller is the applying thread.
-    boolean runsInline(WatchHub hub, StoreWatcher storeWatcher) {
+    public boolean runsInline(WatchHub hub, StoreWatcher storeWatcher) {
         long events = storeWatcher.bufferedEvents();
         if (!mayRunInline || events < 0 || events > EVENTS_MAX) {
             return false;

@@ -2,16 +2,12 @@ package io.althing.platform.waiting;
 
 import io.althing.node.metrics.WaitingCallMetrics;
 import io.althing.platform.error.RequestErrors;
-import io.althing.store.data.KeyRange;
-import io.althing.store.watch.StoreWatcher.PollResult;
-import io.althing.store.watch.WatchHub;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -52,16 +48,6 @@ public final class WaitingCall<A> implements StreamObserver<A> {
         if (end(waitingCallMetrics.abandoned)) {
             abandoned.run();
         }
-    }
-
-    /// Waits for changes in a range. This replaces any earlier watch or other resource of this
-    /// call.
-    ///
-    /// @param from the first revision to report
-    /// @param each receives the events, or the notice that they were compacted; it may respond to
-    ///     the call
-    public void follow(WatchHub hub, KeyRange range, long from, Consumer<PollResult> each) {
-        hold(() -> new WatchSubscription(hub, all.callbackExecutor(), range, from, each)::close);
     }
 
     /// Starts to wait on a resource, such as a watch, which is released when the call ends. Any

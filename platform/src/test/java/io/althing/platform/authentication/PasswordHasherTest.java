@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.althing.platform.authentication.PasswordHasher.PasswordCheck;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadFactory;
 import org.junit.jupiter.api.Test;
 
 class PasswordHasherTest {
@@ -49,17 +51,22 @@ class PasswordHasherTest {
     }
 
     @Test
-    void aFloodOfLoginsDelaysAnotherAddressByOne() {
-        var queue = new HashingQueue();
-        List<String> order = new ArrayList<>();
-        for (int i = 0; i < HashingQueue.ADDRESS_WAITING_MAX; i++) {
-            queue.add("flood", () -> order.add("flood"));
+    void aFloodOfLoginsDelaysAnotherAddressByOne() throws InterruptedException {
+        var mayStart = new CompletableFuture<Boolean>();
+        var order = new LinkedBlockingQueue<String>();
+        ThreadFactory held = work -> Thread.ofPlatform().daemon().unstarted(() -> {
+            mayStart.join();
+            work.run();
+        });
+        try (var hasher = new PasswordHasher(4, held)) {
+            for (int i = 0; i < PasswordHasher.ADDRESS_WAITING_MAX; i++) {
+                hasher.verify("ann", "10.0.0.1", "guess", "", _ -> order.add("flood"));
+            }
+            assertThatThrownBy(() -> hasher.verify("ann", "10.0.0.1", "guess", "", _ -> {}))
+                    .isInstanceOf(RejectedExecutionException.class);
+            hasher.verify("bob", "10.0.0.2", "guess", "", _ -> order.add("other"));
+            mayStart.complete(true);
+            assertThat(List.of(order.take(), order.take(), order.take())).containsExactly("flood", "other", "flood");
         }
-        assertThatThrownBy(() -> queue.add("flood", () -> {})).isInstanceOf(RejectedExecutionException.class);
-        queue.add("other", () -> order.add("other"));
-        for (int i = 0; i < 3; i++) {
-            queue.remove().run();
-        }
-        assertThat(order).containsExactly("flood", "other", "flood");
     }
 }

@@ -31,6 +31,7 @@ class CacheFirstReadsTest {
     private final SoloMember member = new SoloMember(StateMachineModules.of(), SoloMember.WITHOUT_CACHE);
     private final CacheFirstReads reads =
             new CacheFirstReads(Thread.ofPlatform().daemon().factory(), new MemoryPools().get(HeapShare.WORK));
+    private final ArrivalOrder order = new ArrivalOrder(reads);
     private final BlockingQueue<String> received = new LinkedBlockingQueue<>();
 
     @BeforeEach
@@ -65,7 +66,7 @@ class CacheFirstReadsTest {
     }
 
     private void readInOrder(String sequence, Supplier<String> read) {
-        reads.readInOrder(sequence, Caller.ANONYMOUS, read, received::add, error -> received.add(error.getMessage()));
+        order.afterRead(sequence, Caller.ANONYMOUS, read, received::add, error -> received.add(error.getMessage()));
     }
 
     @Test
@@ -113,13 +114,16 @@ class CacheFirstReadsTest {
             throw new IllegalArgumentException("invalid");
         });
         readInOrder("one", () -> "cached");
+        order.run("one", () -> received.add("no read"));
         readInOrder("two", () -> "other");
-        assertThat(received).containsExactly("other");
+        order.run("two", () -> received.add("at once"));
+        assertThat(received).containsExactly("other", "at once");
         received.clear();
         disk.release();
         assertThat(received.poll(1, TimeUnit.MINUTES)).isEqualTo("value");
         assertThat(received.poll(1, TimeUnit.MINUTES)).isEqualTo("althing: invalid");
         assertThat(received.poll(1, TimeUnit.MINUTES)).isEqualTo("cached");
+        assertThat(received.poll(1, TimeUnit.MINUTES)).isEqualTo("no read");
     }
 
     @Test
@@ -128,7 +132,7 @@ class CacheFirstReadsTest {
         var connection = new CompletableFuture<Integer>();
         WriteSource.resume(
                 7,
-                () -> reads.readInOrder(
+                () -> order.afterRead(
                         7,
                         Caller.ANONYMOUS,
                         () -> {

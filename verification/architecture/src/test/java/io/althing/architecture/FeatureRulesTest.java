@@ -107,7 +107,7 @@ class FeatureRulesTest {
     @Test
     void noFeatureReadsOrFollowsTheStoreByItself() {
         forbid(
-                ".*\\.(Member\\.awaitLinearizable|StoreView\\.authorizer|WatchHub\\.open|WatchSubscription\\.<init>)"
+                ".*\\.(Member\\.awaitLinearizable|StoreView\\.authorizer|WatchHub\\.open)"
                         + "|.*\\.ProtocolContext\\.watch",
                 "StateAccess checks the permission, and goes on after compactions and snapshots");
     }

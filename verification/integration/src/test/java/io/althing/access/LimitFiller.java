@@ -187,9 +187,9 @@ final class LimitFiller implements AutoCloseable {
         Stream.of(
                         "hold " + queue + ".threads",
                         "flood " + sizeOf(step) * 7 / 8 + " " + step.request().replace("TEAM", "shop"),
-                        step.limit() + " full " + queue + ".waiting",
+                        step.limit() + " full " + queue + ".turns.waiting",
                         "begin " + step.request().replace("TEAM", "bank"),
-                        "until " + queue + ".waiting.byOwner ~ bank",
+                        "until " + queue + ".turns.waiting.byOwner ~ bank",
                         "end")
                 .map(Step::parse)
                 .forEach(this::run);

@@ -54,7 +54,7 @@ final class MemberParts {
         return field.get(null);
     }
 
-    /// Returns the values at a path such as `ReadQueue:audit.waiting`, one for each instance of the
+    /// Returns the values at a path such as `ReadQueue:audit.turns`, one for each instance of the
     /// class. The optional part after the colon is the instance's name, with hyphens for spaces.
     List<Object> at(String path) {
         String[] steps = path.split("\\.", -1);

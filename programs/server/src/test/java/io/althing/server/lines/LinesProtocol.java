@@ -12,6 +12,7 @@ import io.althing.platform.endpoint.HttpRoute;
 import io.althing.platform.endpoint.TcpEndpoint;
 import io.althing.platform.endpoint.UdpEndpoint;
 import io.althing.platform.metrics.PrometheusText;
+import io.althing.platform.read.ChangeFeed;
 import io.althing.platform.waiting.WaitingCall;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
@@ -143,7 +144,10 @@ final class LinesProtocol implements Protocol {
         private void await(ChannelHandlerContext channel, KeyRange key) {
             waiting = context.waitingCalls().of(new LineObserver(channel), waits, () -> {});
             long next = member.store().revision() + 1;
-            waiting.follow(member.watches(), key, next, events -> waiting.onNext("CHANGED"));
+            var call = waiting;
+            var listener = ChangeFeed.waking(() -> call.onNext("CHANGED"), member.watches()::revision);
+            var executor = context.waitingCalls().callbackExecutor();
+            call.hold(() -> new ChangeFeed(member.watches(), executor, key, next, listener)::close);
             send(channel, "WAITING");
         }
 

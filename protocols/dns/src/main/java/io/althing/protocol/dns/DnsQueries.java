@@ -1,6 +1,5 @@
 package io.althing.protocol.dns;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.platform.error.RequestException;
 import io.althing.platform.metrics.MetricsSource;
 import io.althing.platform.metrics.PrometheusText;
@@ -10,7 +9,7 @@ import io.althing.protocol.dns.answer.DnsResponder;
 import io.althing.protocol.dns.answer.Recursors;
 import io.althing.protocol.dns.answer.SourceLimits;
 import io.althing.store.data.Limit;
-import io.althing.store.share.RoundRobinQueue;
+import io.althing.store.share.RoundRobinExecutor;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -37,10 +36,8 @@ final class DnsQueries implements MetricsSource {
     private static final int CODE_BITS = 0xf;
 
     /// DNS has no login, so the addresses of the clients take turns.
-    @GuardedBy("this")
-    private final RoundRobinQueue<Runnable> waiting = new RoundRobinQueue<>();
+    private final RoundRobinExecutor turns;
 
-    private final Executor thread;
     private final Executor blocking;
     private final DnsResponder responder;
     private final Recursors recursors;
@@ -69,7 +66,7 @@ final class DnsQueries implements MetricsSource {
             Runnable beforeFirst) {
         this.admission = admission;
         this.beforeFirst = beforeFirst;
-        this.thread = thread;
+        this.turns = new RoundRobinExecutor(thread, WAITING_MAX);
         this.blocking = blocking;
         this.recursors = recursors;
         this.responder = responder;
@@ -91,7 +88,7 @@ final class DnsQueries implements MetricsSource {
             respond.accept(Unpooled.wrappedBuffer(response));
         };
         try {
-            enqueue(source.getHostAddress(), () -> {
+            turns.execute(source.getHostAddress(), () -> {
                 byte[] response;
                 try (var _ = WorkScope.ofRequest("DNS query").begin()) {
                     response = response(bytes, isUdp ? source : null);
@@ -111,18 +108,6 @@ final class DnsQueries implements MetricsSource {
             dropped.increment();
             return false;
         }
-    }
-
-    private synchronized void enqueue(String address, Runnable query) {
-        if (waiting.isFullFor(address, WAITING_MAX)) {
-            throw new RejectedExecutionException("too many queries wait");
-        }
-        thread.execute(() -> dequeue().run());
-        waiting.add(address, query);
-    }
-
-    private synchronized Runnable dequeue() {
-        return waiting.remove();
     }
 
     private byte @Nullable [] response(byte[] query, @Nullable InetAddress udpSource) {

@@ -10,7 +10,7 @@ import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.ByteStrings;
 import io.althing.platform.grpc.LeaseRules;
 import io.althing.platform.grpc.UnaryResponses;
-import io.althing.platform.read.CacheFirstReads;
+import io.althing.platform.read.ArrivalOrder;
 import io.althing.protocol.etcd.message.EtcdResponses;
 import io.althing.protocol.etcd.message.NewerFields;
 import io.althing.protocol.etcd.message.NewerMethods;
@@ -38,11 +38,11 @@ import java.util.Optional;
 /// leases.
 public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
     private final Member member;
-    private final CacheFirstReads reads;
+    private final ArrivalOrder order;
     private final EtcdResponses responses;
 
-    EtcdLeaseService(Member member, CacheFirstReads reads) {
-        this.reads = reads;
+    EtcdLeaseService(Member member, ArrivalOrder order) {
+        this.order = order;
         this.member = member;
         this.responses = new EtcdResponses(member);
     }
@@ -98,7 +98,7 @@ public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
     @Override
     public StreamObserver<LeaseKeepAliveRequest> leaseKeepAlive(StreamObserver<LeaseKeepAliveResponse> call) {
         var out = (ServerCallStreamObserver<LeaseKeepAliveResponse>) call;
-        return new KeepAliveStream(member, reads, AuthenticationInterceptor.currentCaller(), responses, out);
+        return new KeepAliveStream(member, order, AuthenticationInterceptor.currentCaller(), responses, out);
     }
 
     @Override

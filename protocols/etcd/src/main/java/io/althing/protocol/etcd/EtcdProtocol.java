@@ -43,7 +43,7 @@ public final class EtcdProtocol implements Protocol {
         EtcdLockQueues lockQueues = new EtcdLockQueues(member, context.waitingCalls(), context.revocations());
         List<ServerServiceDefinition> services = List.of(
                 new KvService(context, options).definition(),
-                new EtcdLeaseService(member, context.cacheFirstReads()).definition(),
+                new EtcdLeaseService(member, context.arrivalOrder()).definition(),
                 new WatchService(context, options).definition(),
                 ServerInterceptors.intercept(
                         new ClusterService(member, Addresses.of(context), options, InstantSource.system()),

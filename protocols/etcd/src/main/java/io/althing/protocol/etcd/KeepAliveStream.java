@@ -9,7 +9,7 @@ import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.error.RequestException;
-import io.althing.platform.read.CacheFirstReads;
+import io.althing.platform.read.ArrivalOrder;
 import io.althing.protocol.etcd.message.EtcdResponses;
 import io.althing.protocol.etcd.message.NewerFields;
 import io.althing.store.auth.Caller;
@@ -27,7 +27,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
     private static final int IN_PROGRESS_MAX = 64;
 
     private final Member member;
-    private final CacheFirstReads reads;
+    private final ArrivalOrder order;
     private final Caller caller;
     private final EtcdResponses responses;
     private final ServerCallStreamObserver<LeaseKeepAliveResponse> out;
@@ -48,12 +48,12 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
 
     KeepAliveStream(
             Member member,
-            CacheFirstReads reads,
+            ArrivalOrder order,
             Caller caller,
             EtcdResponses responses,
             ServerCallStreamObserver<LeaseKeepAliveResponse> out) {
         this.member = member;
-        this.reads = reads;
+        this.order = order;
         this.caller = caller;
         this.responses = responses;
         this.out = out;
@@ -70,7 +70,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
         synchronized (this) {
             inProgress++;
         }
-        reads.readInOrder(this, caller, () -> checkPermission(id), this::renewOrCatchUp, this::fail);
+        order.afterRead(this, caller, () -> checkPermission(id), this::renewOrCatchUp, this::fail);
     }
 
     private record Renewal(long id, LeaseVisibility visibility, long revision) {
@@ -97,7 +97,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
             if (outcome instanceof Outcome.Unavailable<?> unavailable) {
                 fail(RequestErrors.explained(unavailable));
             } else {
-                reads.readInOrder(this, caller, () -> checkPermission(renewal.id()), this::renew, this::fail);
+                order.afterRead(this, caller, () -> checkPermission(renewal.id()), this::renew, this::fail);
             }
         });
     }
@@ -107,7 +107,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
             switch (outcome) {
                 // The responses are a sequence of their own, so that they do not wait for later requests.
                 case Outcome.Answered<Long>(var ttlSeconds) ->
-                    reads.readInOrder(out, caller, () -> renewed(renewal, ttlSeconds), this::respond, this::fail);
+                    order.afterRead(out, caller, () -> renewed(renewal, ttlSeconds), this::respond, this::fail);
                 case Outcome.Unavailable<Long> unavailable -> fail(RequestErrors.explained(unavailable));
             }
         });

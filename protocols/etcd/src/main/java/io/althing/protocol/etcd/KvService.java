@@ -10,7 +10,7 @@ import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.UnaryResponses;
-import io.althing.platform.read.CacheFirstReads;
+import io.althing.platform.read.ArrivalOrder;
 import io.althing.platform.usage.UsageInterceptor;
 import io.althing.protocol.etcd.message.DuplicateKeyCheck;
 import io.althing.protocol.etcd.message.EtcdErrors;
@@ -60,7 +60,7 @@ final class KvService extends KVGrpc.KVImplBase {
     private static final long COMPACTION_POLL_MILLIS = 20;
 
     private final Member member;
-    private final CacheFirstReads reads;
+    private final ArrivalOrder order;
     private final EtcdOptions options;
     private final EtcdResponses responses;
     private final MemoryPool responseMemory;
@@ -69,7 +69,7 @@ final class KvService extends KVGrpc.KVImplBase {
     KvService(ProtocolContext context, EtcdOptions options) {
         this.timers = context.timers();
         this.member = context.member();
-        this.reads = context.cacheFirstReads();
+        this.order = context.arrivalOrder();
         this.options = options;
         this.responses = new EtcdResponses(member);
         this.responseMemory = context.responseMemory();
@@ -159,13 +159,8 @@ final class KvService extends KVGrpc.KVImplBase {
             } else {
                 Caller caller = AuthenticationInterceptor.currentCaller();
                 var reply = UnaryResponses.respondWith(call, CommandResult.Put.class, responses::put);
-                // The put reads nothing, but must not overtake a write of its connection that waits for the disk.
-                reads.readInOrder(
-                        WriteSource.current(),
-                        caller,
-                        () -> command.onBehalfOf(caller),
-                        put -> member.write(put, reply),
-                        call::onError);
+                Command put = command.onBehalfOf(caller);
+                order.run(WriteSource.current(), () -> member.write(put, reply));
             }
         });
     }
@@ -205,7 +200,7 @@ final class KvService extends KVGrpc.KVImplBase {
             Command command, StreamObserver<A> call, Class<R> type, Function<R, A> response) {
         MemoryLease reservation = lease(call);
         Caller caller = AuthenticationInterceptor.currentCaller();
-        reads.readInOrder(
+        order.afterRead(
                 WriteSource.current(),
                 caller,
                 () -> command instanceof KeyOperation operation ? expectedBytes(caller, operation) : 0L,

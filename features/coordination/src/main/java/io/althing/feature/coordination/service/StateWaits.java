@@ -130,8 +130,8 @@ final class StateWaits {
                         });
                         call.setTimeout(
                                 waitMillis,
-                                () -> context.cacheFirstReads()
-                                        .readInOrder(
+                                () -> context.arrivalOrder()
+                                        .afterRead(
                                                 call, caller, () -> access.readNow(response), respond, call::onError));
                     }
                 }));

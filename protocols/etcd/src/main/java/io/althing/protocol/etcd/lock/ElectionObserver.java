@@ -3,9 +3,9 @@ package io.althing.protocol.etcd.lock;
 import io.althing.node.Member;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.UnaryResponses;
+import io.althing.platform.read.ChangeFeed;
 import io.althing.platform.read.Revocations;
 import io.althing.platform.waiting.CallbackExecutor;
-import io.althing.platform.waiting.WatchSubscription;
 import io.althing.protocol.etcd.message.EtcdErrors;
 import io.althing.protocol.etcd.message.EtcdResponses;
 import io.althing.store.auth.Caller;
@@ -19,7 +19,6 @@ import io.althing.store.data.KeyValue;
 import io.althing.store.memory.HeapShare;
 import io.althing.store.memory.MemoryLease;
 import io.althing.store.watch.KeyEvent;
-import io.althing.store.watch.StoreWatcher.PollResult;
 import io.etcd.jetcd.api.LeaderResponse;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.List;
@@ -31,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A client that does not read for a while misses changes, and gets the latest leader when it reads
 /// again.
-final class ElectionObserver {
+final class ElectionObserver implements ChangeFeed.Listener {
     private final Member member;
     private final Caller caller;
     private final CallbackExecutor executor;
@@ -40,7 +39,7 @@ final class ElectionObserver {
     private final EtcdResponses responses;
     private final MemoryLease memory;
     private final LockQueueOrder order;
-    private @Nullable WatchSubscription subscription;
+    private @Nullable ChangeFeed feed;
     private @Nullable KeyValue lastSent;
     private Runnable endGuard = () -> {};
     private long revision;
@@ -83,20 +82,20 @@ final class ElectionObserver {
         revision = range.revision();
         sendLeader();
         if (!isOver) {
-            subscription =
-                    new WatchSubscription(member.watches(), executor, queueKeys, range.revision() + 1, this::onEvents);
+            feed = new ChangeFeed(member.watches(), executor, queueKeys, range.revision() + 1, this);
         }
     }
 
-    private synchronized void onEvents(PollResult result) {
-        switch (result) {
-            case PollResult.Events(var events, var _, var _) -> update(() -> onEvents(events));
-            case PollResult.Compacted ignored -> {
-                unsubscribe();
-                reload();
-            }
-            case PollResult.NoEvents ignored -> {}
-        }
+    @Override
+    public synchronized void changed(List<KeyEvent> events) {
+        update(() -> onEvents(events));
+    }
+
+    @Override
+    public synchronized long restart() {
+        unsubscribe();
+        reload();
+        return revision;
     }
 
     /// Changes the order, and ends the call if the order no longer fits into the memory.
@@ -158,9 +157,9 @@ final class ElectionObserver {
     }
 
     private void unsubscribe() {
-        if (subscription != null) {
-            subscription.close();
-            subscription = null;
+        if (feed != null) {
+            feed.close();
+            feed = null;
         }
     }
 }

@@ -2,9 +2,9 @@ package io.althing.protocol.etcd.lock;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.node.Member;
+import io.althing.platform.read.ChangeFeed;
 import io.althing.platform.read.OwnState;
 import io.althing.platform.waiting.CallbackExecutor;
-import io.althing.platform.waiting.WatchSubscription;
 import io.althing.store.auth.Caller;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.MemoryBudget;
@@ -14,7 +14,6 @@ import io.althing.store.data.KeyValue;
 import io.althing.store.memory.HeapShare;
 import io.althing.store.memory.MemoryLease;
 import io.althing.store.watch.KeyEvent;
-import io.althing.store.watch.StoreWatcher.PollResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -25,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// deleted. No further read is needed, because new keys always join at the end.
 ///
 /// The lock of `this` guards all mutable fields. Waiters are notified without holding that lock.
-final class EtcdLockQueue {
+final class EtcdLockQueue implements ChangeFeed.Listener {
     /// A call that waits in the queue.
     interface Waiter {
         Bytes key();
@@ -56,7 +55,7 @@ final class EtcdLockQueue {
     private final TreeMap<Long, List<Waiter>> waiting = new TreeMap<>();
 
     @GuardedBy("this")
-    private @Nullable WatchSubscription subscription;
+    private @Nullable ChangeFeed feed;
 
     /// The revision up to which [#order] is up to date.
     @GuardedBy("this")
@@ -81,7 +80,7 @@ final class EtcdLockQueue {
         synchronized (this) {
             waiting.computeIfAbsent(waiter.createRevision(), _ -> new ArrayList<>(1))
                     .add(waiter);
-            if (subscription == null) {
+            if (feed == null) {
                 reload(notifications);
             } else if (waiter.createRevision() <= revision
                     && order.createRevision(waiter.key()) != waiter.createRevision()) {
@@ -110,8 +109,8 @@ final class EtcdLockQueue {
             refuseAll(notifications);
             return;
         }
-        if (!isClosed) {
-            subscription = new WatchSubscription(member.watches(), executor, keys, revision + 1, this::onEvents);
+        if (!isClosed && feed == null) {
+            feed = new ChangeFeed(member.watches(), executor, keys, revision + 1, this);
         }
         for (long createRevision : List.copyOf(waiting.headMap(revision, true).keySet())) {
             for (Waiter waiter : List.copyOf(waiting.getOrDefault(createRevision, List.of()))) {
@@ -122,30 +121,35 @@ final class EtcdLockQueue {
         }
     }
 
-    private void onEvents(PollResult result) {
+    @Override
+    public void changed(List<KeyEvent> events) {
         Notifications notifications = new Notifications();
         synchronized (this) {
-            switch (result) {
-                case PollResult.Events(var events, var _, var _) -> {
-                    try {
-                        events.forEach(event -> onEvents(event, notifications));
-                    } catch (MemoryBudget.Refused _) {
-                        refuseAll(notifications);
-                    }
-                }
-                case PollResult.Compacted _ -> {
-                    unsubscribe();
-                    reload(notifications);
-                }
-                case PollResult.NoEvents _ -> {}
+            try {
+                events.forEach(event -> onEvent(event, notifications));
+            } catch (MemoryBudget.Refused _) {
+                refuseAll(notifications);
             }
             addHead(notifications);
         }
         notifications.deliver();
     }
 
+    @Override
+    public long restart() {
+        Notifications notifications = new Notifications();
+        long loaded;
+        synchronized (this) {
+            reload(notifications);
+            addHead(notifications);
+            loaded = revision;
+        }
+        notifications.deliver();
+        return loaded;
+    }
+
     @GuardedBy("this")
-    private void onEvents(KeyEvent event, Notifications notifications) {
+    private void onEvent(KeyEvent event, Notifications notifications) {
         KeyValue pair = event.pair();
         long createRevision = order.createRevision(pair.key());
         if (event.isDelete()) {
@@ -204,9 +208,9 @@ final class EtcdLockQueue {
 
     @GuardedBy("this")
     private void unsubscribe() {
-        if (subscription != null) {
-            subscription.close();
-            subscription = null;
+        if (feed != null) {
+            feed.close();
+            feed = null;
         }
     }
 

@@ -9,7 +9,7 @@ import io.althing.node.Member;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.error.RequestException;
 import io.althing.platform.grpc.UnaryResponses;
-import io.althing.platform.read.CacheFirstReads;
+import io.althing.platform.read.ArrivalOrder;
 import io.althing.platform.read.Consistency;
 import io.althing.platform.read.Observed;
 import io.althing.platform.read.Observer;
@@ -26,7 +26,7 @@ import java.util.function.Consumer;
 /// the instance is draining.
 final class DrainCall implements Observer<List<Long>> {
     private final Member member;
-    private final CacheFirstReads reads;
+    private final ArrivalOrder order;
     private final StateAccess<RegistryRequest> registry;
     private final InstanceId id;
     private final WaitingCall<DrainInstanceResponse> call;
@@ -35,7 +35,7 @@ final class DrainCall implements Observer<List<Long>> {
     DrainCall(ProtocolContext context, InstanceId id, StreamObserver<DrainInstanceResponse> call) {
         this.member = context.member();
         this.registry = context.access(RegistryModule.MACHINE);
-        this.reads = context.cacheFirstReads();
+        this.order = context.arrivalOrder();
         this.id = id;
         this.call = context.waitingCalls().movable(call, member.metrics().conditionWaits);
     }
@@ -48,7 +48,7 @@ final class DrainCall implements Observer<List<Long>> {
     }
 
     private void readMissing(Caller caller, Consumer<List<Long>> next) {
-        reads.readInOrder(
+        order.afterRead(
                 this,
                 caller,
                 () -> registry.readNow(this::missing),

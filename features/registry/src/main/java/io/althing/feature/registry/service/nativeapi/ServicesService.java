@@ -82,8 +82,8 @@ public final class ServicesService extends ServicesGrpc.ServicesImplBase impleme
     @Override
     public void register(RegisterInstanceRequest request, StreamObserver<RegisterInstanceResponse> call) {
         Caller caller = AuthenticationInterceptor.currentCaller();
-        context.cacheFirstReads()
-                .readInOrder(
+        context.arrivalOrder()
+                .afterRead(
                         WriteSource.current(),
                         caller,
                         () -> registration(request),

@@ -1,14 +1,15 @@
-package io.althing.platform.waiting;
+package io.althing.platform.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.althing.platform.waiting.CallbackExecutor;
 import io.althing.store.Store;
 import io.althing.store.command.Command;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.engine.MemoryDirectory;
-import io.althing.store.watch.StoreWatcher.PollResult;
+import io.althing.store.watch.KeyEvent;
 import io.althing.store.watch.WatchHub;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -18,21 +19,33 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-class WatchSubscriptionTest {
+class ChangeFeedTest {
     private static final KeyRange RANGE = KeyRange.single(Bytes.utf8("a"));
 
     private final Store store = Store.open(new MemoryDirectory().open());
     private final WatchHub hub = store.watches();
     private final Queue<Runnable> elsewhere = new ArrayDeque<>();
-    private final List<PollResult> told = new ArrayList<>();
+    private final List<List<KeyEvent>> told = new ArrayList<>();
+    private Runnable onRestart = () -> {};
 
     @AfterEach
     void close() {
         store.close();
     }
 
-    private WatchSubscription follow(CallbackExecutor callbackExecutor, long from, Consumer<PollResult> each) {
-        return new WatchSubscription(hub, callbackExecutor, RANGE, from, each);
+    private ChangeFeed follow(CallbackExecutor callbackExecutor, long from, Consumer<List<KeyEvent>> each) {
+        return new ChangeFeed(hub, callbackExecutor, RANGE, from, new ChangeFeed.Listener() {
+            @Override
+            public void changed(List<KeyEvent> events) {
+                each.accept(events);
+            }
+
+            @Override
+            public long restart() {
+                onRestart.run();
+                return store.revision();
+            }
+        });
     }
 
     private void put() {
@@ -49,13 +62,13 @@ class WatchSubscriptionTest {
 
     @Test
     void shortCallbacksRunOnTheApplyingThread() {
-        WatchSubscription watchSubscription = follow(CallbackExecutor.inlineOrOn(elsewhere::add), 0, told::add);
+        ChangeFeed feed = follow(CallbackExecutor.inlineOrOn(elsewhere::add), 0, told::add);
         put();
         assertThat(told).hasSize(1);
         put();
         assertThat(told).hasSize(2);
         assertThat(elsewhere).isEmpty();
-        watchSubscription.close();
+        feed.close();
         put();
         assertThat(told).hasSize(2);
         assertThat(hub.watcherCount()).isZero();
@@ -63,12 +76,12 @@ class WatchSubscriptionTest {
 
     @Test
     void longCallbacksRunOnOtherThreads() {
-        WatchSubscription watchSubscription = follow(CallbackExecutor.on(elsewhere::add), 0, told::add);
+        ChangeFeed feed = follow(CallbackExecutor.on(elsewhere::add), 0, told::add);
         put();
         assertThat(told).isEmpty();
         runElsewhere();
         assertThat(told).hasSize(1);
-        watchSubscription.close();
+        feed.close();
     }
 
     @Test
@@ -89,15 +102,49 @@ class WatchSubscriptionTest {
     @Test
     void aWatchThatLagsReadsOnOtherThreads() {
         put();
-        WatchSubscription watchSubscription =
-                follow(CallbackExecutor.inlineOrOn(elsewhere::add), store.revision(), told::add);
+        ChangeFeed feed = follow(CallbackExecutor.inlineOrOn(elsewhere::add), store.revision(), told::add);
         assertThat(told).isEmpty();
         runElsewhere();
         assertThat(told).hasSize(1);
         put();
         assertThat(told).hasSize(2);
         assertThat(elsewhere).isEmpty();
-        watchSubscription.close();
+        feed.close();
+    }
+
+    private ChangeFeed followCompactedChanges() {
+        long first = store.revision() + 1;
+        put();
+        put();
+        store.apply(1, store.applied().index() + 1, List.of(new Command.Compact(store.revision())));
+        store.publish();
+        return follow(CallbackExecutor.on(elsewhere::add), first, told::add);
+    }
+
+    @Test
+    void aFeedThatHasLostChangesContinuesAfterTheStateThatItsListenerHasRead() {
+        ChangeFeed feed = followCompactedChanges();
+        var restarts = new ArrayList<Long>();
+        onRestart = () -> restarts.add(store.revision());
+        runElsewhere();
+        assertThat(restarts).hasSize(1);
+        assertThat(told).isEmpty();
+
+        put();
+        runElsewhere();
+        assertThat(told).hasSize(1);
+        feed.close();
+        assertThat(hub.watcherCount()).isZero();
+    }
+
+    @Test
+    void aListenerCanCloseItsFeedInsteadOfRestarting() {
+        onRestart = followCompactedChanges()::close;
+        runElsewhere();
+        put();
+        runElsewhere();
+        assertThat(told).isEmpty();
+        assertThat(hub.watcherCount()).isZero();
     }
 
     @Test
