@@ -3,9 +3,14 @@ package io.althing.backup;
 import java.io.IOException;
 import java.util.List;
 
-/// The notes in which a backup records that it may not have the history of the running cluster.
-/// They outlast restarts, changes of the leader, and the log entries that were the evidence. Only
-/// their names count, and only an operator deletes them.
+/// Marker files in a backup, which protect it if the running cluster's log may differ from the log
+/// that the backup holds. The note `other` says that the two logs are known to differ, and keeps
+/// the leader from continuing the backup without a comparison. A note `keep-INDEX` says that the
+/// logs could not be compared, and keeps the state at that index from expiring.
+///
+/// The notes are in the backup, so they outlast restarts, changes of the leader, and the deletion
+/// of the compared log entries. The files have no meaningful content, and only an operator deletes
+/// them.
 final class HistoryNotes {
 
     private static final String FOLDER = "history/";

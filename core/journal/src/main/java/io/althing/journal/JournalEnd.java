@@ -1,9 +1,10 @@
 package io.althing.journal;
 
-/// A place up to which a journal has been synced. A journal only grows, so every later state of the
-/// journal reaches at least as far.
+/// A byte position up to which a journal has been synced. Records are only appended, and segments
+/// are deleted only at the old end. So the end of every later state of the journal is at this
+/// position or after it.
 ///
 /// @param segment the number of the newest segment
 /// @param offset the end of the synced data in that segment
-/// @param lastIndex the index of the last entry before that place; only for messages
+/// @param lastIndex the index of the last entry before that position; used only in error messages
 public record JournalEnd(long segment, long offset, long lastIndex) {}

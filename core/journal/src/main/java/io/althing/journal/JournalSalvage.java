@@ -9,8 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the entries that continue a store without a gap, in a journal that may be damaged. Damage
-/// to entries that the store has applied costs nothing. No file is changed. Not thread-safe.
+/// Reads what is still usable in a journal that may be damaged: the entries that follow the store's
+/// last applied entry, up to the first gap. Damage to earlier entries does not matter, because the
+/// store has applied them already. No file is changed. Not thread-safe.
 public final class JournalSalvage implements AutoCloseable {
     private final JournalOptions options;
     private final LogPosition applied;

@@ -3,9 +3,12 @@ package io.althing.node;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Identifies a step of applying the log that an operator can skip. A step is either a whole
-/// command or, if the command ends a lease, the cleanup that one state machine module runs for that
-/// lease. The text form is the argument of `ctl skip-command`.
+/// Identifies the work that `ctl skip-command` skips; the text form is the argument of that
+/// command. Usually a *step* is one command of a log entry.
+///
+/// When a command ends a lease, each state machine module also cleans up its own data of that
+/// lease. Each such clean-up is a step too, so an operator can skip it alone, and the lease still
+/// ends.
 ///
 /// @param index the index of the log entry
 /// @param position the position of the command in that entry, counted from 0

@@ -9,8 +9,9 @@ import java.nio.ByteBuffer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// One file of the [CrashNotes]. Each of its places has the length of a name, a version, a number
-/// of crashes and the name. Thread-safe. Every method may block for as long as the disk hangs.
+/// One file of the [CrashNotes]. The file has two fixed slots, called *places*, with at most one
+/// note each. A note consists of the name's length, the version, the number of crashes, and the
+/// name of the work. Thread-safe. Every method may block for as long as the disk hangs.
 public final class CrashNoteFile {
     private static final System.Logger LOG = System.getLogger(CrashNoteFile.class.getName());
 

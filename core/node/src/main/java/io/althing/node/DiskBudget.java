@@ -4,18 +4,20 @@ import io.althing.journal.disk.Disk;
 import java.nio.file.Path;
 
 /// Divides a disk between all that a member stores. Every limit that depends on the size of a disk
-/// is defined here.
+/// is defined here. The *reserve* is space that new data may not use, so that a member with a full
+/// disk can still elect a leader, renew leases and delete data.
 ///
 /// | part | size | on 5 GiB | on 100 GiB |
 /// |---|---|---|---|
 /// | the reserve | a tenth, at most 1 GiB | 0.5 | 1 |
-/// | the journal | 1.25 reserves | 0.63 | 1.25 |
+/// | the journal | 1.25 times the reserve | 0.63 | 1.25 |
 /// | the store, and so the default quotas | half of the rest | 1.94 | 48.9 |
 /// | a copy of the store: a snapshot, or replaced data | the other half | 1.94 | 48.9 |
 ///
-/// Half of the reserve is the space in which the store merges its files. The other half is held by
-/// a file, so that no other program can take it. New data is refused when less than the reserve is
-/// free. That file counts as free space in all methods that do not say otherwise.
+/// Half of the reserve is the space in which the store merges its files. The member allocates the
+/// other half as the *reserve file*, so that no other program can take it. New data is refused when
+/// less than the reserve is free. The methods count the reserve file as free space, unless their
+/// comment says otherwise.
 ///
 /// The parts depend on the size of the disk and not on its free space, so that members with equal
 /// disks have equal limits, also after a restart.

@@ -1,7 +1,8 @@
 package io.althing.node;
 
-/// Where one member stands with a step of the log that an operator may want to skip. A member is
-/// *blocked* if it hangs in a step, or refuses to apply a step that has killed it repeatedly.
+/// The state of one member with regard to an [ApplyStep], usually a command, that an operator wants
+/// to skip. A member is *blocked* if it hangs in a step, or refuses to apply a step that has killed
+/// it repeatedly.
 public enum SkipState {
     /// The member is blocked at this step.
     BLOCKED,

@@ -5,8 +5,9 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// What operators and other clusters can ask of a member about standbys. A future fails with a
-/// [Refused] if the request is not possible. Thread-safe, and no method blocks.
+/// The operations of a member for a standby cluster: promote it, let it copy its primary again, and
+/// serve the requests of the cluster at the other site. A future fails with a [Refused] if the
+/// request is not possible. Thread-safe, and no method blocks.
 public interface StandbyControl {
 
     /// A request that has failed. The message says why, and what to do.

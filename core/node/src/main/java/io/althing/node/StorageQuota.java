@@ -17,8 +17,9 @@ import java.util.Map;
 ///     for none. The default is at most half of `bytesMax`
 /// @param sharedBytes the most that all features with a default quota get together
 /// @param auditRetentionMillis the time for which the audit log keeps a record
-/// @param teamHistory the age up to which a cluster with teams keeps the long histories of features
-///     beyond their size. A team that writes too much in that time is refused instead
+/// @param teamHistory in a cluster with teams, how long a feature with a long history keeps each
+///     old version, even if the history then exceeds its size. If a team writes too much in that
+///     time, its writes are refused, so that it cannot shorten the history of other teams
 public record StorageQuota(
         long bytesMax,
         Map<String, Long> featureBytes,

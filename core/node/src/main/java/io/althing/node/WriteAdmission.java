@@ -33,11 +33,12 @@ import org.jspecify.annotations.Nullable;
 /// its own clients against its own state, so concurrent writes may slightly exceed a quota.
 ///
 /// As in etcd, the first put that does not fit raises an alarm, which makes all members refuse
-/// puts. A request to any other feature gets a [GrowthLimit] instead, so nothing has to be cleared
-/// when the feature has space again.
+/// puts. The other features need no alarm. The member adds a [GrowthLimit] to each command for a
+/// full feature, and stops doing so when the feature has space again.
 ///
-/// @param leases the memory for leases and timers. Leases that exceeded the heap would stop all
-///     members, and again after each restart
+/// @param leases the pool of memory that leases and timers may fill. New leases are refused when it
+///     is full, because leases that exceeded the heap would stop all members, and again after each
+///     restart
 public record WriteAdmission(
         StorageQuota quota, MemoryPool leases, StoreView store, long memberId, DiskReserveUse diskReserve) {
     /// The overhead in bytes that etcd assumes for a key-value pair.

@@ -12,10 +12,13 @@ import org.jspecify.annotations.Nullable;
 ///    members must commit the barrier without it.
 /// 2. It follows the leader and acknowledges entries, but does not vote until it has the barrier.
 ///
-/// Every majority contains a member that has stored the barrier and has not lost it. So no leader of a
-/// later term was elected with a forgotten vote, and a candidate that still holds such a vote cannot
-/// win, because its log lacks the barrier. All entries that were committed with a forgotten
-/// acknowledgement come before the barrier, so the member has them again when it votes.
+/// Why this is safe: the barrier is committed without this member. So every majority contains
+/// another member that has stored the barrier and has not lost it. That has two consequences:
+///
+/// - A forgotten vote no longer counts. A candidate that received such a vote lacks the barrier, so
+///   it cannot collect a majority.
+/// - A forgotten acknowledgement does no harm. All entries that were committed with it come before
+///   the barrier, so this member has stored those entries again before it votes.
 ///
 /// The recovery of Viewstamped Replication (Liskov and Cowling 2012, §4.3) has the same purpose.
 final class Abstention {

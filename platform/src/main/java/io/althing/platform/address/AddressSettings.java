@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Declares the settings with which an operator overrides `--advertise` for one protocol. They are
-/// older than `--advertise`, and a new protocol needs none.
+/// Declares the settings with which an operator overrides `--advertise` for one protocol. These
+/// settings existed before `--advertise`, and remain for compatibility. Do not add them to a new
+/// protocol.
 public final class AddressSettings {
     private AddressSettings() {}
 

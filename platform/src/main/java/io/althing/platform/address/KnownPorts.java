@@ -9,9 +9,11 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// The ports of a member, with its rules parsed.
+/// The [MemberPorts] of a member in the form in which addresses are looked up: the texts of
+/// `--advertise` and `--published-at` are parsed.
 ///
-/// @param hasPlainClientUrls whether all clients get the stored client URLs as they are
+/// @param hasPlainClientUrls whether the member's client URLs from the cluster's membership suit
+///     every client, so that they need not be adapted to how a client has connected
 record KnownPorts(
         MemberPorts given, List<AdvertiseRule> advertise, List<AdvertiseRule> publishedAt, boolean hasPlainClientUrls) {
     static final KnownPorts NONE = of(new MemberPorts("localhost", false, List.of(), List.of(), List.of()));

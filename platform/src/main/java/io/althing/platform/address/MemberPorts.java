@@ -6,9 +6,10 @@ import java.util.List;
 /// The ports of one member, and its settings for advertising them. Members request this from each
 /// other as JSON, so each member needs settings only for itself. It is not replicated state.
 ///
-/// @param host the host that stands for a wildcard if nothing better is known. It is also the host
-///     of the member's client URL
-/// @param hasClientUrls whether the operator has set `--advertise-client-urls`, and so the host
+/// @param host the host to advertise for a port that listens on all addresses, if nothing is known
+///     about the client. It is also the host of the member's client URL
+/// @param hasClientUrls whether the operator has set `--advertise-client-urls`, from which `host`
+///     then comes
 /// @param advertise the entries of `--advertise`
 /// @param publishedAt the entries of `--published-at`
 public record MemberPorts(

@@ -9,8 +9,9 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 
-/// Gives the handlers of a gRPC service the route of their client, also if the call has come
-/// through the JSON gateway.
+/// Makes the [ClientRoute] of a call available to the handlers of a gRPC service. It says from
+/// which address and under which name the client has reached this member. This also works for a
+/// call that has come through the JSON gateway.
 public final class RouteInterceptor implements ServerInterceptor {
     private static final Context.Key<ClientRoute> ROUTE = Context.keyWithDefault("client-route", ClientRoute.ANY);
 

@@ -6,9 +6,9 @@ import io.althing.store.command.AuthChange;
 import io.althing.store.module.ClusterTime;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// Lets the leader delete expired tokens. A new request with an expired token is refused by the
-/// clock alone. The deletion ends the connections and watches that are already open, in the same
-/// way as a revocation. Call [#run] every second, from one thread.
+/// Deletes expired tokens if this member is the leader. New requests do not depend on that, because
+/// each one checks the expiry of its token. The deletion ends the connections and watches that are
+/// already open, in the same way as a revocation. Call [#run] every second, from one thread.
 public final class TokenExpiry implements Runnable {
     private final Member member;
     private final AtomicBoolean isWriting = new AtomicBoolean();

@@ -26,13 +26,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the controllers of one feature away from an object whose processing kills or hangs
-/// members.
+/// Keeps the controllers of one feature away from a stored object, such as a Deployment, whose
+/// processing kills or hangs members.
 ///
 /// Before the work on an object, the guard writes a [CrashNotes] note. If the next start finds that
 /// note, it counts a *crash* in the key `althing/crashes/CONTROLLER/OBJECT MEMBER`, so that all
 /// members know it. One crash proves little, because the process may have been killed for another
-/// reason. After two, the object is *halted* until it changes. Work that ends deletes the keys.
+/// reason. After two, the object is *halted* until it changes. When the work on the object ends
+/// without a crash, its counts are deleted.
 ///
 /// The controllers' thread calls [#run], and another thread calls [#tick].
 public final class CrashGuard {

@@ -7,9 +7,10 @@ import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.StateMachineModule;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the earliest timer of a table for a controller, and wakes the controller only if a still
-/// earlier timer is added. Use it instead of [ControllerContext#watch] if most writes add or remove
-/// a timer. Only the controller's scheduler may use it.
+/// Finds out for a controller when the next deadline in a table of [Timer]s is due, and wakes the
+/// controller only if a still earlier deadline is added. Use it instead of
+/// [ControllerContext#watch] if most writes add or remove a timer. Only the controller's scheduler
+/// may use it.
 public final class EarliestTimer {
     private final ControllerContext context;
     private final StateMachineModule stateMachine;

@@ -6,11 +6,13 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/// Pauses an owner whose work takes more than a quarter of a controller's thread, after a burst of two
-/// seconds. For owners, see [ControllerContext#ownerOf]. Use it only on the controller's scheduler.
+/// Keeps the work for one *owner*, usually a team, from occupying a controller's thread. An owner
+/// may use the thread without a break for two seconds, and a quarter of the time in the long run.
+/// Beyond that, the owner is paused for three seconds. See [ControllerContext#ownerOf]. Use this
+/// class only on the controller's scheduler.
 ///
-/// The controller decides which work it does not start during a pause. It must not delay work that has
-/// begun, because that holds slots which other owners need.
+/// The controller decides which work it does not start during a pause. It must not delay work that
+/// has begun, because that work counts against the limit of concurrent work that all owners share.
 public final class OwnerThrottle {
     private static final System.Logger LOG = System.getLogger(OwnerThrottle.class.getName());
 

@@ -11,8 +11,9 @@ import java.nio.ByteBuffer;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 
-/// Computes short hashes of requests, by which a repetition is told from another request with the
-/// same number. A fingerprint is never 0, so 0 can stand for an unknown fingerprint.
+/// Computes short hashes of requests. If a client sends a request id a second time, the hash shows
+/// whether that is a retry or a different request. A fingerprint is never 0, so 0 can stand for an
+/// unknown fingerprint.
 public final class Fingerprints {
     private static final int BUFFER_BYTES = 512;
 

@@ -2,7 +2,8 @@ package io.althing.platform.encoding;
 
 import java.nio.charset.StandardCharsets;
 
-/// Bounds texts that only people read, and that must not cause a refusal by their length.
+/// Truncates a text to a number of bytes. Use it for texts that only people read, where it is
+/// better to lose the end than to refuse the request.
 public final class Utf8Text {
     private Utf8Text() {}
 

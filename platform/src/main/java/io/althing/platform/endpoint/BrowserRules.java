@@ -17,13 +17,15 @@ import org.jspecify.annotations.Nullable;
 /// user's browser can reach. The rules block DNS rebinding, where an attacker points a host name at
 /// loopback, and cross-site requests.
 ///
-/// @param hosts the host names that requests may be addressed to, or `*` for all. If the list is
-///     empty, a port on loopback accepts `localhost`, IP addresses, `ownNames` and, on Linux, the
-///     machine's name; other ports accept all names. An entry `+NAME` adds a name to these defaults
+/// @param hosts the host names that requests may be addressed to, or `*` for all. An empty list
+///     selects the defaults, and an entry `+NAME` adds a name to them. The defaults of a port on
+///     loopback are `localhost`, IP addresses, `ownNames` and, on Linux, the machine's name. For
+///     the other ports, see `guardsNetworks`
 /// @param ownNames the names under which this process is announced, in lower case
 /// @param origins the origins whose pages may send requests, or `*` for all
-/// @param guardsNetworks whether the other ports, too, accept only those names and the names of
-///     containers and Services, if `hosts` is empty
+/// @param guardsNetworks selects the defaults of ports that are not on loopback. If false, they
+///     accept all names. If true, they accept the defaults of loopback, and the names of containers
+///     and of Kubernetes' Services
 public record BrowserRules(List<String> hosts, List<String> ownNames, List<String> origins, boolean guardsNetworks) {
     /// Matches the names of containers and Services, which no stranger can register. Public top-level
     /// domains contain neither `-` nor `_`, unless they begin with `xn--`.

@@ -15,7 +15,9 @@ import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
 import java.util.Objects;
 
-/// Carries the route of an HTTP client through the gateway, whose gRPC calls stay in this process.
+/// Passes the [ClientRoute] of an HTTP client, which says how it has reached this member, from the
+/// JSON gateway to the gRPC service. The gateway calls the service inside this process, so the
+/// service could not see the client's addresses otherwise.
 public final class ForwardedRoute implements ClientInterceptor {
     private static final Context.Key<ClientRoute> OF_REQUEST = Context.keyWithDefault("http-route", ClientRoute.ANY);
     private static final Metadata.Key<String> HEADER =

@@ -8,8 +8,9 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.AttributeKey;
 import java.util.function.LongConsumer;
 
-/// A Netty handler that runs the following handlers in a [WorkScope], with one turn for each
-/// message. The server adds it to the pipelines of all [TcpEndpoint]s and [UdpEndpoint]s.
+/// A Netty handler that runs the following handlers in a [WorkScope], which measures the work for
+/// each message and can cancel it. The server adds it to the pipelines of all [TcpEndpoint]s and
+/// [UdpEndpoint]s.
 @ChannelHandler.Sharable
 public final class ScopeHandler extends ChannelInboundHandlerAdapter {
     private static final AttributeKey<WorkScope> SCOPE = AttributeKey.valueOf("work-scope");

@@ -31,11 +31,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Runs each call of a gRPC method in a [WorkScope].
+/// Wraps a gRPC method, and counts the memory and the work of its requests. Each call runs in a
+/// [WorkScope].
 ///
-/// It checks the requests with an [Expansion] before they are parsed, and charges
-/// their memory to the [ScopeMemory]. A request that is refused or malformed ends its call with an
-/// error status. Left to itself, gRPC would log a stack trace for each such request.
+/// Before a request is parsed, an [Expansion] counts its elements, and refuses it if it would
+/// become too large in memory. The memory of the other requests is charged to the [ScopeMemory]. A
+/// request that is refused or malformed ends its call with an error status. Left to itself, gRPC
+/// would log a stack trace for each such request.
 public final class CountedRequests implements ServerCallHandler<InputStream, InputStream> {
     /// The connection attribute that receives the changes of the memory held for that connection,
     /// in bytes; a negative number is a release. The server's listener sets it. Any thread may call

@@ -12,8 +12,8 @@ import java.io.Reader;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 
-/// The reader through which a member passes JSON to a parser. Each read is a checkpoint of the
-/// [WorkScope]. Not thread-safe.
+/// The reader through which a member passes JSON to a parser. Each read checks whether the current
+/// [WorkScope] was cancelled, so parsing that takes too long can be stopped. Not thread-safe.
 public final class JsonText extends FilterReader {
     private JsonText(Reader source) {
         super(source);

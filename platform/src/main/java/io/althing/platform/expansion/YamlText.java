@@ -6,10 +6,10 @@ import io.althing.store.data.Limit;
 import java.io.IOException;
 import java.io.StringReader;
 
-/// The reader through which a member passes a client's YAML to the parser. It rejects text that the
-/// parser itself would expand, where the caller's limits on values cannot see it. The caller must
-/// still limit the number of nodes, their depth and the aliases. Each read is a checkpoint of
-/// the [WorkScope]. Not thread-safe.
+/// The reader through which a member passes a client's YAML to the parser. It rejects long `%TAG`
+/// directives, which the parser would copy into every node before the caller could count their
+/// size. The caller must still limit the number of nodes, their depth and the aliases. Each read
+/// checks whether the current [WorkScope] was cancelled. Not thread-safe.
 public final class YamlText extends StringReader {
     /// The parser copies the prefix of a `%TAG` directive into each node that uses its handle. With
     /// this limit, a copy is smaller than the node itself.

@@ -13,8 +13,10 @@ import io.grpc.ServerInterceptor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 
-/// Ends the streams and waiting calls at a cluster that has retired as the primary, because its data
-/// never changes again. The calls of root go on: they save its data, and change its role.
+/// Ends the streams and waiting calls at a cluster that has handed the role of the primary to its
+/// standby. The data of such a *retired* cluster no longer changes, so they would wait for ever.
+/// Calls that only root may make are not ended, because an operator needs them to save the
+/// cluster's data and to change its role.
 ///
 /// @param onChange registers a task that runs after the role has changed, and returns an action
 ///     that unregisters it

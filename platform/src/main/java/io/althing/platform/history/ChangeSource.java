@@ -8,7 +8,8 @@ import io.althing.store.data.KeyValue;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// Explains the changes of one kind of object, such as znodes. The objects are the rows in
+/// Translates the stored changes of one kind of object, such as znodes, into the names and
+/// descriptions that the list of recent changes shows to users. The objects are the rows in
 /// [io.althing.store.module.StateMachineModule#authoredKeys].
 public interface ChangeSource {
     /// The number of the keyspace that has the keys of etcd's clients.

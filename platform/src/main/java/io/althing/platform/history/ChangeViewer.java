@@ -22,7 +22,8 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Decides what the caller of one request sees of the history, and converts that into messages.
+/// Filters the stored changes and the records of the audit log by what the caller of one request
+/// may read. It converts the visible ones into the `PastChange` messages of the native API.
 final class ChangeViewer {
     /// The kind of the records of the audit log.
     static final String CLUSTER = "cluster";

@@ -16,7 +16,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// Explains the changes of the keys that etcd's clients see.
+/// The [ChangeSource] for etcd's keys. It describes their changes for the list of recent changes,
+/// and restores their old versions.
 record ClientKeyChanges(Member member) implements ChangeSource.Versioned {
     static final String KIND = "key";
 

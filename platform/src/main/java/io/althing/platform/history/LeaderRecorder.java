@@ -6,8 +6,9 @@ import io.althing.store.cluster.AuditAction;
 import io.althing.store.cluster.RequestOrigin;
 import io.althing.store.command.Command;
 
-/// Adds a record to the audit log when this member has taken over from another leader. Run it once
-/// a second. A member's own memory would not do, because leaders change when members restart.
+/// Adds a record to the audit log when this member has taken over from another leader, so that the
+/// list of recent changes can show elections. A list in a member's memory would miss many of them,
+/// because a restart both causes an election and clears that list. Run it once a second.
 public final class LeaderRecorder implements Runnable {
     static final String ACTION = "leader.elected";
 

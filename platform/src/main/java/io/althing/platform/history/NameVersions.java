@@ -22,7 +22,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// Reads or restores the versions of one name, for one request.
+/// Lists the old versions of one object, such as a key or a znode, or restores one of them. An
+/// instance serves one request.
 final class NameVersions implements AutoCloseable {
     private final ChangeViewer viewer;
     private final Scope scope;

@@ -4,8 +4,9 @@ import io.althing.store.StoreView;
 import io.althing.store.command.Command;
 import org.jspecify.annotations.Nullable;
 
-/// What a feature contributes to the load of a new cluster's initial data, besides its
-/// [MigrationTarget]s. Stateless.
+/// The commands that the loader of `serve --init` needs from features, and that no
+/// [MigrationTarget] offers. One feature implements [Progress], which stores how far the load has
+/// come. Another implements [Topics], which creates topics. Stateless.
 public sealed interface InitialDataWriter {
     /// How far the load has come.
     ///

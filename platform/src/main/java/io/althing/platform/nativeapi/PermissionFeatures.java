@@ -11,9 +11,10 @@ import java.util.stream.Stream;
 
 /// The features to which a permission can be restricted, sorted by name.
 ///
-/// The store tells apart only the three kinds of names in [PermissionSpace]. This class keeps the
-/// features within [PermissionSpace#PREFIXED] apart: no two of them have a name in common, and
-/// [#check] refuses a range that has the names of a feature which the permission does not name.
+/// The store checks only to which of the three [PermissionSpace]s a name belongs. Most features
+/// share the space [PermissionSpace#PREFIXED], so this class must keep them apart. No two of them
+/// may declare the same prefix. And [#check] refuses a permission for one feature if its range also
+/// covers names of another feature.
 public record PermissionFeatures(List<FeatureNames> all) {
 
     private static final FeatureNames CLUSTER =

@@ -18,8 +18,9 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// The declarations of all installed features and protocols, from which a team gets its names.
-/// Protocols that are turned off count too, so that turning one on needs no change of the teams.
+/// The [TeamNames] of all installed features and protocols. They say which keys, topics, services
+/// and so on a team owns, and the permissions of the team's roles are built from them. Protocols
+/// that are turned off count too, so that turning one on needs no change of the teams.
 public record TeamDeclarations(List<Area> areas, PermissionFeatures features) {
 
     /// The declaration of one feature or protocol.

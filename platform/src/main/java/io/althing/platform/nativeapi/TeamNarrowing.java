@@ -16,9 +16,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Lets the leader restrict the generated permissions of older teams to their features, and
-/// revoke the withdrawn ones, as soon as the cluster has feature level 3.
-/// Call [#run] every second, from one thread.
+/// Updates the roles of teams that were created below feature level 3, as soon as the cluster has
+/// that level. Their generated permissions apply to all features, and this class restricts each to
+/// the feature for which it was meant. It also revokes the permissions that teams no longer get:
+/// see [io.althing.platform.team.TeamNames#withdrawn]. Only the leader acts. Call [#run] every
+/// second, from one thread.
 final class TeamNarrowing implements Runnable {
     /// Each change copies all roles, so the teams of a large cluster are spread over several runs.
     private static final int CHANGES_PER_RUN = 50;

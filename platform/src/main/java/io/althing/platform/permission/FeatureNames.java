@@ -5,11 +5,12 @@ import io.althing.store.data.KeyRange;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Declares a feature to which permissions can be restricted, and the names that it checks.
+/// Declares a feature to which permissions can be restricted, and the permission keys of its
+/// objects, such as `topic/*`.
 ///
 /// @param feature the name that operators pass to `ctl role grant-permission --feature`
-/// @param patterns the names of the feature. A `*` at the end makes a pattern a prefix. The list is
-///     empty for `keys` and `coordination`, whose clients choose any names
+/// @param patterns the permission keys that the feature checks. A `*` at the end makes a pattern a
+///     prefix. The list is empty for `keys` and `coordination`, whose clients choose any names
 public record FeatureNames(String feature, List<String> patterns) {
 
     public static FeatureNames of(String feature, String... patterns) {

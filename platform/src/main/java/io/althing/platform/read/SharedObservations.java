@@ -15,9 +15,10 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Subscriptions to values that are the same for many callers; see [StateAccess#share]. A
-/// user's subscriptions to one key share their watches and their read. So a change costs each of
-/// them only a check of its permission and its callback. Thread-safe.
+/// Subscriptions to values that are the same for many callers, such as the release of a
+/// configuration; see [StateAccess#share]. If a user has many subscriptions to the same value, the
+/// value is watched and read only once. After a change, each subscription needs only a check of its
+/// permission and its callback. Thread-safe.
 ///
 /// @param <K> identifies a value, by its `equals`
 /// @param <T> the type of the values

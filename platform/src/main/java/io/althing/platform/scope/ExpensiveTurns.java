@@ -7,9 +7,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// The running turns that have allocated much. When a garbage collection leaves the heap nearly
-/// full, this class cancels the most expensive of them. Allocation alone would be a poor reason,
-/// because valid requests can create more garbage than the heap holds. Thread-safe.
+/// Tracks the running pieces of work ([ScopeTurn]s) that have allocated much memory. When a garbage
+/// collection leaves the heap nearly full, this class cancels those that have allocated the most.
+/// It cancels nothing while the heap has space, because a valid request can create more garbage
+/// than the heap holds. Thread-safe.
 final class ExpensiveTurns {
     /// A turn is registered only after it has allocated this much.
     static final long TURN_BYTES_MIN = 4 << 20;

@@ -8,9 +8,10 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/// Creates the pools of threads of features and protocols. Each of their tasks is a turn of a
-/// [WorkScope]. A task does not inherit the scope of the thread that has submitted it, because
-/// timers and watches outlast the request that started them.
+/// Creates the pools of threads of features and protocols. Each pool has its own [WorkScope], which
+/// measures each task and cancels one that is too expensive. A task does not inherit the scope of
+/// the thread that has submitted it, because timers and watches outlast the request that started
+/// them.
 public final class ScopedThreads {
     private ScopedThreads() {}
 

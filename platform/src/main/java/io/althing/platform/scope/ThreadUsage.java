@@ -7,7 +7,9 @@ import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
 import java.util.List;
 
-/// The measurements on which a [WorkScope] decides. Tests replace single methods. Thread-safe.
+/// Measures a thread's processor time and allocation, and how full the heap is. A [WorkScope]
+/// decides by these figures whether to cancel its work. Tests override the methods to supply their
+/// own figures. Thread-safe.
 class ThreadUsage {
     /// Loads the JVM's management classes at the first measurement, and not when a member starts.
     private static final class Beans {

@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
 /// master key that is wrong or missing, and keeps the member from encrypting data that the other
 /// members could not read. Thread-safe.
 ///
-/// A table of fingerprints would need a log entry before the first secret, and would go on naming
-/// master keys that no data needs any more. The stored data keys have neither drawback.
+/// The check tries to decrypt some of the stored data keys. The alternative, a stored table with
+/// the fingerprints of all master keys, was rejected. It would need a log entry before the first
+/// secret, and would still demand a master key after its last data was gone.
 public final class MasterKeyCheck implements MetricsSource {
     private static final System.Logger LOG = System.getLogger(MasterKeyCheck.class.getName());
     private static final long PERIOD_NANOS = TimeUnit.MINUTES.toNanos(1);

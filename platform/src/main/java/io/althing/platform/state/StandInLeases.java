@@ -1,6 +1,7 @@
 package io.althing.platform.state;
 
-/// The ids of the leases that hold the stand-ins of live migrations.
+/// Derives the id of the lease with which a live migration holds its *stand-ins*. A stand-in is the
+/// copy of a lock, or of another item, that a session in the old system holds.
 public final class StandInLeases {
     private static final int REVISION_BITS = 52;
     private static final long LEASE_MARK = 0x2AB;

@@ -11,10 +11,12 @@ import org.jspecify.annotations.Nullable;
 
 /// Declares how a team's rows in one state machine are exported, restored and deleted. Immutable.
 ///
-/// A restore writes the rows that differ, table by table, and then deletes the surplus rows in the
-/// opposite order. Tables without a declaration come first, and the others follow in the order of
-/// their declarations. So declare a table after those that it needs. The restore repeats this
-/// while something changes, so a row that comes too early gets another chance.
+/// A restore first writes the rows that differ, table by table. It begins with the tables that are
+/// not declared here, and continues in the order of the declarations. So declare a table after the
+/// tables that it refers to. The restore then deletes the surplus rows, in the opposite order.
+///
+/// A row can be refused because a row that it needs is not restored yet. So the whole restore is
+/// repeated until it changes nothing.
 public final class TeamRestore {
 
     /// Gives a row its restored value in the way that the feature's own operations would. It must

@@ -11,16 +11,16 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Declares what the names of a team are in one feature or protocol. `ctl team add` builds the
-/// permissions of the team's roles from these declarations. Immutable.
+/// Declares which objects a team owns in one feature or protocol, by patterns for their names.
+/// `ctl team add` builds the permissions of the team's roles from these declarations. Immutable.
 ///
 /// A *pattern* is a permission key in which `{team}` stands for the name of the team. A `*` at its
 /// end makes it a prefix. For example, `topic/{team}-*` gives the team `shop` the topic
 /// `shop-orders`. The name of a team has only letters and digits, so `{team}` must be followed by
 /// another character, or end the key. Otherwise `shop` would get the names of `shopping`.
 ///
-/// Each permission applies only to the feature that has declared its key in [FeatureNames]. If no
-/// feature has, it applies to the feature of this declaration.
+/// Each permission is restricted to one feature. That is the feature whose [FeatureNames] match the
+/// pattern, or else the feature that returns this object.
 public final class TeamNames {
 
     /// The declaration of a feature or protocol that has made none. Teams get nothing there.

@@ -11,8 +11,9 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One table, or one range of etcd's keys, whose rows are exported and restored in their stored
-/// form.
+/// One part of a team's data, as the commands that export, restore and delete that data see it. A
+/// part is one table of a feature, or one range of etcd's keys. Its rows are handled in their
+/// stored form.
 public interface TeamPart {
 
     /// The name of the parts that hold etcd's keys.

@@ -26,7 +26,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Reads and rewrites the rows of teams in one state machine, by its feature's declarations.
+/// Exports, restores and deletes the rows of a team in the tables of one state machine. The
+/// feature's [TeamRows] say which rows belong to the team, and its [TeamRestore] says how they are
+/// written.
 public final class TeamTables {
 
     /// One step of a restore or a deletion. It is stored in the log.

@@ -18,8 +18,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Anyone who reaches a port can cause these records, and they stay for months. So of the failures
 /// with the same protocol, user and address, only the 1st, 2nd, 4th, 8th and so on are recorded.
-/// Each team, each other user, and all unknown names together also have a budget, with which a
-/// member writes at most 13,200 records in 90 days. So a flood hides no attack on another owner.
+///
+/// A member also writes at most 13,200 records in 90 days for each *owner*. An owner is a team, a
+/// user without a team, or all unknown names together. So a flood of failed logins for one owner
+/// cannot keep an attack on another owner out of the log.
 public final class LoginAudit {
     @Limit(
             of = "burst of audit records for failed logins of one team or user at a member",

@@ -94,7 +94,7 @@ sealed interface LabRequest {
                             "unknown kind '" + kind + "': use 'start', 'continue' or 'compare'");
             };
         } catch (IllegalStateException e) {
-            // Gson reports values of the wrong type with these exceptions.
+            // JsonTrees reports a value of the wrong type with this exception.
             throw new IllegalArgumentException("invalid request: " + e.getMessage(), e);
         }
     }

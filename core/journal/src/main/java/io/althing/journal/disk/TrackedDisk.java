@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Wraps a disk and remembers its open files and locks, so that [#abandon] can release them as the
-/// end of the process would. The owners of the files cannot do that after a failed write, because
-/// an orderly close writes to the files.
+/// Wraps a disk and remembers its open files and locks. After a failed write, the member calls
+/// [#abandon] to release them all without writing, as if its process had crashed. The normal way of
+/// closing is not safe then, because it writes to the files.
 ///
 /// A write that fails on a full disk is repeated after a [Reserve] has released space. Unlike a
 /// sync, a write to a given position can be repeated safely. Thread-safe.

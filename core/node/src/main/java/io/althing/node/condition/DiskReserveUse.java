@@ -5,9 +5,10 @@ import io.althing.store.data.Limit;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Tracks what each team or user has added since the disks became full. New sessions and consumer
-/// groups are still accepted then, and must not use up the reserve that all teams need to renew
-/// and to delete. Thread-safe.
+/// Tracks how many bytes each team or user has added since the disks became full. The cluster still
+/// accepts new sessions and consumer groups then, and stores them in the disks' reserve. This class
+/// limits them, because all teams need that reserve to renew their leases and to delete data.
+/// Thread-safe.
 public final class DiskReserveUse {
     @Limit(
             of = "sessions and consumer groups that a team adds while the disks are full",

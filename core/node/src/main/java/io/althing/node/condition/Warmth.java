@@ -5,9 +5,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Says whether this member and its peers should get the leadership and new clients. A JVM that
-/// has just started is slow until it has compiled its code, and following the log makes it do so.
-/// [io.althing.node.maintenance.WarmUpMonitor] sets the states. Thread-safe.
+/// Holds the warm-up states of this member and its peers. They decide which members should get the
+/// leadership and new clients. A JVM that has just started is slow until it has compiled the code
+/// that runs most often. A member compiles much of that code while it replicates the log as a
+/// follower. [io.althing.node.maintenance.WarmUpMonitor] sets the states. Thread-safe.
 public final class Warmth {
     /// How many clients are remembered as sent away. Further clients are served at once.
     private static final int SENT_AWAY_MAX = 10_000;

@@ -14,9 +14,10 @@ import java.util.UUID;
 ///
 /// @param urls the peer URLs of each member. This member connects to all of these members, and
 ///     accepts their connections
-/// @param directories the id of each member's data directory, as published in the log
-/// @param unpublished the ids of data directories that are not yet published in the log, but that
-///     members have already connected with. They must not change either
+/// @param directories the id of each member's data directory, as published in the log. A member
+///     that connects with another directory is refused
+/// @param unpublished the ids of the data directories with which members have connected, but which
+///     the log does not have yet. They are enforced in the same way
 /// @param removed the removed members, whose connections are refused with that reason
 /// @param names the names of the members, for log lines
 /// @param restoredState this member's [io.althing.node.BootstrapInfo#restoredState]

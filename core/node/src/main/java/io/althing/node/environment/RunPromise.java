@@ -3,9 +3,12 @@ package io.althing.node.environment;
 import io.althing.raft.Promise;
 import java.nio.ByteBuffer;
 
-/// A promise that a member has made in one *run*, which is the time from a start to the next start.
+/// A member's [Promise], which is its term, its vote and the entries that it has acknowledged,
+/// together with the *run* in which it made the promise. A run is the time from a start of the
+/// member to its next start.
 ///
-/// @param runNumber counts the starts on a data directory. It repeats after a start on an old copy
+/// @param runNumber counts the starts on a data directory. A number is used twice if the directory
+///     is replaced by an older copy of itself
 /// @param runId a random number, which never repeats
 public record RunPromise(long runNumber, long runId, Promise promise) {
     /// Stands for a member of which nothing is known.

@@ -2,7 +2,9 @@ package io.althing.node.environment;
 
 import io.althing.raft.log.LogPosition;
 
-/// Says whether a member has kept a promise that a peer remembers.
+/// The result of checking a member's files against a [io.althing.raft.Promise] that a peer
+/// remembers, which is a vote or an acknowledgement of that member. A member forgets promises if it
+/// is started on an old copy of its data directory.
 public sealed interface Standing {
     /// The member has kept the promise, or has rejoined since it forgot the promise.
     record Intact() implements Standing {}

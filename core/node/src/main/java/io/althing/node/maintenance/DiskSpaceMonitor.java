@@ -15,17 +15,18 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Keeps a member's disks from filling up, because a member that cannot write must withdraw. The
-/// [StorageQuota] is not enough for this: it limits only current data, while old versions, the
-/// journal and other programs use space too. All members store the same data, so their disks tend
-/// to fill up together.
+/// Keeps a member's disks from filling up, because a member that cannot write must stop taking part
+/// in the cluster. The [StorageQuota] is not enough for this: it limits only current data, while
+/// old versions, the journal and other programs use space too. All members store the same data, so
+/// their disks tend to fill up together.
 ///
-/// If the free space of one member falls below the reserve of its [DiskBudget], it raises an alarm, and
-/// [DiskHealthMonitor] makes it step aside. New data is refused only if the voters without such an
-/// alarm are no majority. While the alarm is raised, the journal keeps fewer entries, and space
-/// that a compaction has freed is returned to the file system. The alarm ends automatically when a
-/// quarter more than the reserve is free; after a restart of the member, the reserve itself is
-/// enough. Used on one thread only.
+/// If the free space of a member falls below the reserve of its [DiskBudget], it raises an alarm.
+/// [DiskHealthMonitor] then makes it leave the leadership and its clients to other members. The
+/// cluster accepts new data as long as a majority of the voters has no such alarm.
+///
+/// While the alarm is raised, the journal keeps fewer entries, and space that a compaction has
+/// freed is returned to the file system. The alarm ends automatically when 125 % of the reserve is
+/// free, or 100 % after a restart of the member. Used on one thread only.
 public final class DiskSpaceMonitor {
     /// A member withdraws only after this many checks in a row have found its disk exhausted. If
     /// all disks fill up at once, the other members have raised their alarms by then.

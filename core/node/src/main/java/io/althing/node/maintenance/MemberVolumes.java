@@ -10,10 +10,11 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongPredicate;
 
-/// Owns the free space of the file systems that a member writes to: that of the data directory, and
-/// that of the journal if it is another one. Each has a [ReserveFile].
+/// Measures and manages the free space of the one or two file systems that hold a member's data
+/// directory and its journal. Each file system has a [ReserveFile], which keeps space allocated for
+/// the time when the disk is full.
 ///
-/// The reserve is released only in the amounts that a write needs right now, because the program
+/// A reserve file is shortened only by the amount that a write needs right now, because the program
 /// that has filled the disk may take whatever else becomes free. Thread-safe.
 public final class MemberVolumes implements DiskSpaceMonitor.Volumes, TrackedDisk.Reserve, EngineSpace {
     /// The space that a file system needs for its own records, in addition to the written bytes.

@@ -9,7 +9,8 @@ import java.nio.file.StandardCopyOption;
 /// old versions would start at zero with each start, and members that restart often would never
 /// compact by age.
 ///
-/// A lost or damaged text only delays a compaction, so it need not be synced.
+/// The samples are saved as one text. If that text is lost or damaged, a compaction is only
+/// delayed, so it need not be synced.
 public interface SavedSamples {
     /// Returns the text that was written last, or an empty text if there is none.
     String read() throws IOException;

@@ -17,9 +17,10 @@ import java.util.function.Consumer;
 
 /// Determines the [Warmth] of a running member, and exchanges it with the other members.
 ///
-/// A member is warm once it has followed the log for a fixed time. Until then it *warms up*, but
-/// only while a warm voter reports that it can serve and that the cluster is busy. So the member
-/// never waits for something: without such reports, it works like any other member.
+/// A member is warm once it has followed the log for a fixed time. Until then it can *warm up*,
+/// which means that it leaves the leadership and new clients to the others. It does so only while a
+/// warm voter reports that it can serve and that the cluster is busy. Without such reports, the
+/// member works like any other, so warming up never leaves clients without a server.
 ///
 /// Used on the core thread only.
 public final class WarmUpMonitor {

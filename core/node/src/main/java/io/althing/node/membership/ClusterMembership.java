@@ -35,9 +35,9 @@ import org.jspecify.annotations.Nullable;
 /// and tells the network which peers to connect to. Thread-safe.
 ///
 /// This member stays connected to every member with a known address until that member's removal is
-/// certain. The Raft configuration here is not enough to decide that: it may never be committed, or
-/// the leader may have been added after the end of this member's log. Without a connection to the
-/// leader, this member would never catch up.
+/// certain. The Raft configuration in this member's log cannot prove a removal, for two reasons.
+/// That configuration may never be committed. It may also be so old that it lacks the current
+/// leader, and without a connection to the leader this member would never catch up.
 public final class ClusterMembership {
     private static final System.Logger LOG = System.getLogger(ClusterMembership.class.getName());
 

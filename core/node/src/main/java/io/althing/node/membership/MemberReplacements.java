@@ -12,9 +12,12 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/// Replaces a member with damaged files by a new one. The request must name the member's data
-/// directory, and the member must not be running: only an operator may replace a running member.
-/// May be used from any thread.
+/// Handles the request of a member that has found its own files damaged. The cluster removes that
+/// member, and adds a new one with the same addresses and a new id.
+///
+/// The request must name the id of the damaged data directory. It is refused while the old member
+/// is connected, because only an operator may replace a running member. May be used from any
+/// thread.
 public final class MemberReplacements {
     private static final System.Logger LOG = System.getLogger(MemberReplacements.class.getName());
 

@@ -8,6 +8,7 @@ import jdk.jfr.Label;
 import jdk.jfr.Name;
 import jdk.jfr.StackTrace;
 
+/// An event of the Flight Recorder for one applied log entry.
 @Name("althing.Apply")
 @Label("Apply")
 @Description("One log entry was applied, with all its commands")

@@ -8,6 +8,7 @@ import jdk.jfr.Label;
 import jdk.jfr.Name;
 import jdk.jfr.StackTrace;
 
+/// An event of the Flight Recorder for one sync of the journal.
 @Name("althing.JournalSync")
 @Label("Journal Sync")
 @Description("The journal made all earlier writes durable")

@@ -7,6 +7,7 @@ import jdk.jfr.Label;
 import jdk.jfr.Name;
 import jdk.jfr.StackTrace;
 
+/// An event of the Flight Recorder for one snapshot that is sent to another member.
 @Name("althing.SnapshotTransfer")
 @Label("Snapshot Transfer")
 @Description("A snapshot was sent to another member")

@@ -9,6 +9,7 @@ import jdk.jfr.Name;
 import jdk.jfr.StackTrace;
 import jdk.jfr.Timespan;
 
+/// An event of the Flight Recorder for one batch of writes, at the member that received them.
 @Name("althing.Write")
 @Label("Batch of Writes")
 @Description("A batch of writes on the member that received it, from its first command to its responses")

@@ -1,7 +1,7 @@
 package io.althing.node.recovery;
 
-/// The messages with which a member stops because its data may be the last copy of acknowledged
-/// writes.
+/// The error texts of a member that stops because the leader may lack committed entries that this
+/// member has. Its data may be the last copy of those writes.
 public final class DivergedHistory {
     private static final String ADVICE = ". This member stops and keeps its data, which may be the last copy of those"
             + " writes. Run `althing ctl history compare` with its data directory, and see \"When the leader lacks"

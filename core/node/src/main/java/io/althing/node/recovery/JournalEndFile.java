@@ -21,8 +21,10 @@ import org.jspecify.annotations.Nullable;
 /// journal with this file. Without it, a damaged last write would look like a write that a crash
 /// has interrupted, and a truncated or older journal would look intact.
 ///
-/// The file also records how far the synced entries are committed. Without that, a member that has
-/// crashed would replace them for a leader that has lost them.
+/// The file also records how far the synced entries are committed. That matters if the other
+/// members were restored to older data, so that the leader lacks committed entries. A member that
+/// had forgotten its commit index in a crash would let that leader overwrite the last copy of those
+/// entries.
 ///
 /// The file follows the journal on a thread of its own, so that no write waits for it. It is never
 /// ahead of the journal, so a crash alone never looks like damage. Version 1.0 ignores the file,

@@ -24,15 +24,15 @@ import org.jspecify.annotations.Nullable;
 ///
 /// - Each member remembers the latest [Promise] of every peer, also across restarts. It learns the
 ///   promises from Raft's messages, and from a report that peers send after each change.
-/// - Whenever a peer connects, the two members exchange what they remember of each other. Each checks
-///   that against its own [RunHistory]. Raft gets the peer's messages only afterwards.
-/// - After a start, Raft gets no message at all until each other voter has reported or refuses
-///   connections, or until an election timeout has passed. So the first peer that connects cannot get
-///   a vote that the second would have prevented.
+/// - Whenever a peer connects, the two members exchange what they remember of each other. Each
+///   checks that against its own [RunHistory]. Raft gets the peer's messages only afterwards.
+/// - After a start, the member waits for that exchange with all other voters before Raft gets any
+///   message. Otherwise it could vote for one peer before another peer reveals that the data is
+///   old. It waits for at most an election timeout, and not for a voter that refuses connections.
 /// - A member that has forgotten a promise abstains until it has rejoined: see [RaftInput.Abstain].
 ///
-/// Nothing can be noticed while the member reaches only peers that have not heard of it since the copy
-/// was taken. For them, it looks as if it had been stopped since then.
+/// The check needs a peer that has heard from the member after the copy was taken. To all other
+/// peers, the member looks as if it had only been stopped since then.
 public final class PromiseCheck {
     private static final System.Logger LOG = System.getLogger(PromiseCheck.class.getName());
 

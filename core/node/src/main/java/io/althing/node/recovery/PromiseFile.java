@@ -21,8 +21,9 @@ import java.util.zip.CRC32C;
 /// The file has two pages, each with a sequence number and a checksum. A write replaces the older
 /// page in place, so it needs no free space, and a loss of power leaves the other page intact.
 ///
-/// A missing or damaged file is no reason to refuse a start. The member then knows none of the runs
-/// that its peers remember, so it abstains and rejoins. Versions before 1.2 ignore the file.
+/// A missing or damaged file is no reason to refuse a start. The member then cannot prove that its
+/// data directory is current, and treats it as an old copy: it does not vote until it has caught up
+/// with the others. Versions before 1.2 ignore the file.
 final class PromiseFile {
     static final String NAME = "promises";
 

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// that other members rely on, so it must not continue. Instead, the cluster adds a new member in
 /// its place, which starts empty. The damaged files are kept in a `quarantine-N` subdirectory.
 ///
-/// A history that an operator gives up is kept in such a directory too.
+/// Such a directory also receives the intact files of a member whose log differs from the
+/// cluster's, when an operator decides to give that member's version up.
 public final class Quarantine {
     private static final String MARKER = "damaged";
     private static final String INTERRUPTED = "the replacement of its files was interrupted";

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// the process every time is among them after the first restart, and new writes never pay for this
 /// file.
 ///
-/// The file has a second place, for the step in which the last runs have ended and their number.
+/// The file also counts how many processes in a row have died in the same [ApplyStep]. After two,
+/// the member does not try that step again.
 public final class ReplayTrail {
     private static final int BYTES = 2 * Long.BYTES + 3 * Integer.BYTES;
     private static final int ENDED_RUNS_AT = 2 * BYTES;

@@ -8,16 +8,19 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The latest runs of a member, with the state that each of them found on the disk. From this, the
-/// member can tell whether it has kept a promise that a peer remembers. Immutable.
+/// The latest starts of a member, called *runs*, with the term, the vote and the end of the log
+/// that each found on the disk. From these, the member can tell whether it still has a vote or an
+/// acknowledgement that a peer remembers, which is called a [Promise]. Immutable.
 ///
-/// The current state alone would not show that. A member that has started on an old copy soon has a
-/// higher term and a longer log than ever, and may restart before it meets a peer that knows.
+/// The current state alone would not show that. A member that has started on an old copy of its
+/// data directory soon has a higher term and a longer log than ever. It may also restart before it
+/// meets the peer that remembers the lost promise.
 ///
 /// @param runs the oldest first; at most [#RUNS_MAX]
 /// @param isAbstaining whether the member has forgotten a promise, and has not rejoined since
 /// @param rejoinedAt the entry with which the member last rejoined. Earlier promises no longer matter
-/// @param electedTerm the last term in which the member has both voted and followed or been a leader
+/// @param electedTerm the last term in which the member has voted, and in which a leader was then
+///     elected, as far as the member has seen
 record RunHistory(List<Run> runs, boolean isAbstaining, LogPosition rejoinedAt, long electedTerm) {
     static final RunHistory EMPTY = new RunHistory(List.of(), false, LogPosition.ZERO, 0);
 

@@ -24,8 +24,9 @@ import org.jspecify.annotations.Nullable;
 /// journal stays unchanged, and [SkipMarks] are added to an entry whenever it is read. Backups and
 /// lagging members receive the entry with its marks, and so skip the same command.
 ///
-/// A step is in the file only if this member has never stored the result of applying it. To ensure
-/// that, the apply thread reports where each entry begins and ends.
+/// The file lists [ApplyStep]s, which are usually whole commands. A step may be added only if this
+/// member has never stored the result of applying it. So the apply thread calls [#begin] and
+/// [#ended] for each entry, and [#add] refuses a step whose entry has ended.
 public final class SkippedCommands {
     private final Disk disk;
     private final Path file;

@@ -9,7 +9,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The write requests that other threads have submitted, and that the core thread has not taken
-/// yet. It decides whether they may wait for further requests; see [WriteQueue]. Thread-safe.
+/// yet. [#hasDue] says whether they must be sent now, or may wait so that more requests share one
+/// batch; see [WriteQueue]. Thread-safe.
 final class ArrivedWrites {
     private final ConcurrentLinkedQueue<WriteRequest> requests = new ConcurrentLinkedQueue<>();
 

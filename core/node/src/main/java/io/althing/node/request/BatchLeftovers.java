@@ -9,10 +9,12 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// What the apply thread tells the core thread about an expensive batch of this member: the steps
-/// of its commands, and the commands that were *postponed* because the log entry was full.
+/// What the apply thread reports to the core thread after it has applied an expensive batch of this
+/// member. The commands of a log entry share a budget of work, which is counted in *steps*. A
+/// command that no longer fits into that budget is *postponed*: it is undone, and must be proposed
+/// again.
 ///
-/// @param sharedSteps for each command, the steps that it has taken from the entry's budget
+/// @param sharedSteps for each command, the steps that it has taken from the shared budget
 record BatchLeftovers(PendingBatch batch, CommandBatch applied, List<CommandResult> results, long[] sharedSteps) {
     /// Returns the steps of the commands from `start` up to `end`, exclusive.
     long sharedSteps(int start, int end) {

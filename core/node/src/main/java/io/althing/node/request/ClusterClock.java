@@ -17,27 +17,30 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The clock of the *cluster time*, which is the date that state machines see. The leader writes it
-/// into each log entry with commands. Durations use it only at feature level 1, and from then on
-/// use [SteadyClock]. Thread-safe.
+/// into each log entry with commands. From feature level 2 on, it is used only for timestamps and
+/// dates, and [SteadyClock] measures durations. Thread-safe.
 ///
 /// The cluster time advances with the monotonic clock, and followers copy it from the leader. Wall
 /// clocks only correct it, and only if a majority of the voters' clocks agree on the direction:
 ///
 /// - A difference within the tolerance of one second is corrected gradually.
-/// - If the clocks jump ahead, the cluster time *holds*: it ignores the jump for as long as the
-///   jump is large, but at most for [#HOLD_MILLIS_MAX], or until an operator accepts it. It then
-///   catches up in one *step*. If the clocks are set back during the hold, the jump has no effect.
+/// - If the clocks jump ahead, the cluster time *holds*: it ignores the jump for a while. For
+///   example, it ignores a jump of two minutes for two minutes. The hold ends after
+///   [#HOLD_MILLIS_MAX] at the latest, or when an operator accepts the jump. The time then catches
+///   up in one *step*. If the clocks are set back during the hold, the jump has no effect.
 /// - If the clocks jump back, the cluster time stays ahead, because it never goes back. It runs 1 %
 ///   slower until the clocks have caught up.
 ///
 /// A timeout would end early if it started in an entry whose time lags, and a later entry had a
 /// time that does not lag. Three rules prevent that:
 ///
-/// - Each clock report answers a query, so its maximum age is known. A report moves the time only
-///   as far as it proves the time wrong, and a late report does not move it at all.
+/// - A member reports its wall clock only in reply to a query, so the report's maximum age is
+///   known. The cluster time is corrected only by the part of a difference that this age cannot
+///   explain. A late report corrects nothing.
 /// - A leader whose time lags announces the coming step in each entry: see [EntryTime].
-/// - A new leader continues the time of the latest term that it or one of its voters knows. If its
-///   log has entries of a later term, it does not start ahead of the time that those entries imply.
+/// - A new leader continues the cluster time of the most recent leader that it or one of its voters
+///   has followed. If its log has entries of a still later leader, it does not start ahead of the
+///   time that it can derive from those entries.
 public final class ClusterClock implements InstantSource {
     static final long HOLD_MILLIS_MAX = Duration.ofMinutes(10).toMillis();
 

@@ -9,11 +9,13 @@ import java.util.List;
 /// The commands of one member that share a log entry.
 ///
 /// The layout, with sizes in bytes, is: version (1); time, origin, incarnation and batch id (8
-/// each); the number of commands (4); and for each command its length (4) and its bytes. Version 4
-/// is used if the entry announces a pending jump of the cluster time (see [EntryTime]). The time
-/// and the size of that jump then follow at the end (8 each). From feature level 2 on, the version
-/// is higher by 2, and the time since the previous entry comes last (8). The highest bit of a
-/// command's length is set if the command is one of the `followers`.
+/// each); the number of commands (4); and for each command its length (4) and its bytes. The
+/// highest bit of a length is set if that command must not be applied before the previous command.
+///
+/// The version says which optional fields follow at the end. Version 3 has none. If the entry
+/// announces a pending jump of the cluster time (see [EntryTime]), the version is higher by 1, and
+/// the time and the size of that jump follow (8 each). From feature level 2 on, the version is
+/// higher by a further 2, and the time since the previous entry comes last (8).
 ///
 /// @param time the cluster time at which the leader appended the batch (see [ClusterClock]); 0
 ///     until then

@@ -5,8 +5,9 @@ import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.module.EntryTime;
 import org.jspecify.annotations.Nullable;
 
-/// Stamps the entries of a leader with both of the cluster's times: the date, and the time that has
-/// passed since the previous entry.
+/// Writes two times into each entry of a leader. The wall-clock time from [ClusterClock] serves for
+/// timestamps. The milliseconds since the previous entry, from [SteadyClock], serve for durations,
+/// which a jump of the wall clocks must not shorten.
 public record EntryStamps(ClusterClock clusterClock, SteadyClock steadyClock) {
     /// Returns the payload of an entry with its stamp. Members of feature level 1 cannot read the
     /// time that has passed.

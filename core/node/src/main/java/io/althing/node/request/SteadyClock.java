@@ -4,13 +4,15 @@ import io.althing.node.environment.MonotonicClock;
 import io.althing.store.module.ClusterTime;
 import io.althing.store.module.EntryTime;
 
-/// Measures the steady time of [ClusterTime], without any wall clock. Thread-safe.
+/// Measures the *steady time* of [ClusterTime], on which deadlines are based. That time advances
+/// only with monotonic clocks, so a wrong wall clock cannot end a lease early. Thread-safe.
 ///
 /// The leader writes into each entry how much time has passed since the previous entry of its log,
 /// and the store adds these amounts up. A new leader did not see when the previous entry was
-/// written. It counts from a moment at which that entry certainly existed: when it applied the
-/// entry, when it started, or else when it was elected. So the sum between any two entries is at
-/// most the time that has really passed, whichever members have led, restarted or been paused.
+/// written, so it counts from a moment at which that entry certainly existed. If the leader has
+/// applied the entry, that is the moment of applying, or its own start if that came later.
+/// Otherwise it is the moment of its election. So the sum between any two entries is at most the
+/// time that has really passed, whichever members have led, restarted or been paused.
 public final class SteadyClock {
     private static final long NANOS_PER_MILLI = 1_000_000;
 

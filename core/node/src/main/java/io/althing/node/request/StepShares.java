@@ -11,8 +11,10 @@ import java.util.function.UnaryOperator;
 /// Keeps one user from occupying the apply thread while other users write. A command cannot be
 /// interrupted, so the only way to protect cheap writes is a pause between the expensive ones.
 ///
-/// Each user has a bucket of steps that refills at a fixed rate. Every member applies every entry,
-/// so each member knows what a user has spent through all members and connections. Thread-safe.
+/// The work of applying a command is counted in *steps*: see [io.althing.store.data.WorkBudget].
+/// Each user has a token bucket of steps that refills at a fixed rate. Every member applies every
+/// entry, so each member knows what a user has spent through all members and connections.
+/// Thread-safe.
 final class StepShares {
     private static final long SECOND_NANOS = 1_000_000_000L;
 

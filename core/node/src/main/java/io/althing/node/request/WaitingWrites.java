@@ -34,9 +34,10 @@ import org.jspecify.annotations.Nullable;
 /// [BulkAdmission]). To keep their order, all requests of a sender therefore count as bulk while
 /// one of its bulk batches is *open*, that is, created but not yet applied.
 ///
-/// The steps that a request will take at apply are not known in advance. They are estimated from
-/// the previous request of its sender, and many steps count like a large value. A user who has
-/// lately taken many steps is also restrained as a whole; see [StepShares].
+/// How much work it takes to apply a request is not known in advance. That work is counted in
+/// *steps*, and is estimated from the previous request of the same sender. A request with many
+/// expected steps is treated like one with a large value. [StepShares] also slows down all senders
+/// of a user who has lately used many steps.
 final class WaitingWrites {
     /// A request in a batch.
     ///

@@ -19,12 +19,14 @@ import io.althing.store.module.WorkClass;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Decides which write goes next. A write passes these rules from top to bottom. The other classes
-/// of this package keep the queues and the counts, and [WriteThresholds] has the numbers.
+/// The rules that decide which write goes next. Each method is one rule, and a write passes them in
+/// the order of their numbers. The other classes of this package keep the queues and the counts,
+/// and [WriteThresholds] has the limits.
 ///
 /// There are three priorities: `LIVENESS` for locks and sessions, `ORDINARY`, and `BULK` for
 /// messages and large values. Within a priority, users take turns by cost ([FairQueue]). The writes
-/// of one connection never overtake each other. A batch is *open* until it has been applied.
+/// of one connection never overtake each other. The rules call a batch *open* from its creation
+/// until it has been applied.
 final class WritePolicy {
     private WritePolicy() {}
 

@@ -2,7 +2,7 @@ package io.althing.node.request;
 
 import io.althing.store.data.Limit;
 
-/// The numbers in the rules of [WritePolicy], in the order of its steps.
+/// The limits that the rules of [WritePolicy] use, in the order of those rules.
 final class WriteThresholds {
     @Limit(
             of = "writes that wait at a member, each counted with 1 KiB more; at most a tenth of the heap",

@@ -3,8 +3,9 @@ package io.althing.node.runtime;
 import io.althing.node.environment.SerialScheduler;
 
 /// Detects when a member has applied many entries and then almost none for a second. That is a good
-/// moment for the work that makes its next start fast. While little is written, no timer is set.
-/// Used on the apply thread only.
+/// moment for maintenance of the store, after which a restart has less to replay. The detector
+/// begins to check each second only after 2 MiB were applied, so an idle member is not woken. Used
+/// on the apply thread only.
 final class IdleDetector {
     /// The number of bytes that must be applied before an idle period is reported. With less, a
     /// restart replays the log within a tenth of a second anyway.

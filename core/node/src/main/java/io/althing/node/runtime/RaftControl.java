@@ -5,8 +5,9 @@ import io.althing.raft.RaftInput;
 import io.althing.raft.membership.Configuration;
 import io.althing.raft.membership.MemberId;
 
-/// Administrative requests to consensus. Only a leader executes them, and it refuses those that are
-/// not legal at the moment. The result shows in [#consensus] and [Member#status].
+/// Asks Raft to transfer the leadership, or to change the set of members. Only a leader executes
+/// these requests, and it refuses those that are not legal at the moment. The methods return no
+/// result: poll [#consensus] or [Member#status] to see whether a request took effect.
 public final class RaftControl {
     private final RaftLoop core;
 

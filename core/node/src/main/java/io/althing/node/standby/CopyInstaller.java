@@ -13,8 +13,10 @@ import io.althing.store.site.ReceivedCopy;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Prepares the store with which a standby continues after it has received a full copy. All members
-/// do that after the same entry, and with the same result. Used on the apply thread only.
+/// Builds a standby's new store from a full copy of the primary's store. It extracts the files,
+/// checks their state hash, and replaces the primary's members by those of the standby. Every
+/// member does this after the log entry that completes the copy, and with the same result. Used on
+/// the apply thread only.
 public final class CopyInstaller {
 
     static final String UNUSABLE = "the full copy cannot be used: ";

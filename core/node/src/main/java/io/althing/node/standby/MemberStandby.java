@@ -24,7 +24,9 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// A member's part in following a primary, in serving standbys, and in promotions. Thread-safe.
+/// Implements [StandbyControl], and connects the other classes of this package to one member. In a
+/// standby cluster, it starts following the primary, and runs promotions. In a primary, it serves
+/// the requests of the standbys. Thread-safe.
 public final class MemberStandby implements StandbyControl {
 
     /// How long a member keeps the store that a full copy has replaced.

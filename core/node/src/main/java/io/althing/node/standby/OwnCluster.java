@@ -20,7 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 
-/// Gives the classes of this package their member's calls as futures. Thread-safe.
+/// Wraps the callbacks of the local [Member] in futures, so that the classes of this package can
+/// chain its writes, reads and waits. Thread-safe.
 ///
 /// @param scheduler runs the timers and the steps of following and promoting
 record OwnCluster(Member member, SerialScheduler scheduler, MonotonicClock clock) {

@@ -16,17 +16,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// One promotion. It runs at the member that received the request, which need not be the leader.
+/// One promotion, which turns a standby into the primary. It runs at the member that received the
+/// request, which need not be the leader.
 ///
-/// 1. For a planned switch, prove that the standby follows, because the next step stops all writes.
-/// 2. Ask the primary to retire. A planned switch needs that; other promotions go on without it.
+/// 1. For a planned switch, wait until the standby has caught up once more, because the next step
+///    stops all writes.
+/// 2. Ask the primary to *retire*, which means to stop accepting writes. A planned switch needs
+///    that; other promotions go on without it.
 /// 3. Wait until the standby has everything that it can still get.
 /// 4. If writes may be lost, wait until the primary's clients have given up their locks.
 /// 5. Write the entry that promotes the cluster.
 ///
-/// Each attempt has a new generation. The standby concludes that nothing is lost only if the
-/// primary has retired for this very generation, and not for an earlier attempt, which the
-/// primary's operator may have undone since.
+/// Each attempt has a new number, its *generation*. The standby concludes that nothing is lost only
+/// if the primary has retired for this very generation. A retirement for an earlier attempt proves
+/// nothing, because an operator may have undone it, and the primary may have accepted writes since.
 final class PromotionSteps {
 
     private static final Duration POLL = Duration.ofMillis(20);

@@ -11,8 +11,9 @@ import io.althing.store.cluster.Successor;
 import io.althing.store.command.SiteChange;
 import java.util.List;
 
-/// Decides whether a source continues the history that a standby has. The standby may hold the only
-/// copy of its data, so it changes nothing without that proof.
+/// Checks that a standby's *source*, which is the primary or its backup, has the same log as the
+/// standby up to the standby's last entry. A source that was restored or created again fails this
+/// check. The standby may hold the only copy of its data, so it changes nothing without that proof.
 ///
 /// The checks need only the standby's replicated state. So they give the same result after a
 /// restart or at another leader, however far the source's log has grown meanwhile.

@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 /// depends on the response.
 ///
 /// The request is 24 bytes on a separate connection, big-endian: a magic number, the cluster, and
-/// the topic's code. The response has the format of a [ClusterInfo]: a length (4 bytes), the CRC32C
-/// of the rest (4), and a text in UTF-8. A member that does not support the request closes the
-/// connection.
+/// the code of a [Topic]. The response has the format of a [ClusterInfo]: a length (4 bytes), the
+/// CRC32C of the rest (4), and a text in UTF-8. A member that does not support the request closes
+/// the connection.
 ///
 /// @param clusterId the cluster of the requesting member; members of other clusters get no response
 public record MemberInfoRequest(long clusterId, Topic topic) {

@@ -5,9 +5,12 @@ import io.althing.store.data.ByteWriter;
 import io.althing.store.tree.Tree;
 import io.althing.store.tree.TreeEntry;
 
-/// The stored bytes and the leases of one user. The key of the entry is the user's
-/// [io.althing.store.auth.User#account] number, as eight bytes. An entry whose key continues with
-/// the number of a keyspace is a *part*: it has a lower bound of the user's bytes in that keyspace.
+/// An entry in the index of accounts, with the stored bytes and the leases of one user. The key of
+/// the entry is the user's [io.althing.store.auth.User#account] number, as eight bytes.
+///
+/// An entry whose key continues with the number of a keyspace is a *part*, and has the user's bytes
+/// in that keyspace. A part is only a lower bound, because it lacks the keys that were written at
+/// feature level 1.
 public final class AccountEntry extends TreeEntry {
     /// The bytes that count against the user's limit: the user's current keys and values in all
     /// keyspaces, plus the memory overhead of the user's keys and leases.

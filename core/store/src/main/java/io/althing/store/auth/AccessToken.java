@@ -10,9 +10,10 @@ import java.util.List;
 /// are stored. The secret is long and random, so a fast hash is enough.
 ///
 /// @param hash the SHA-256 hash of the secret
-/// @param signingKey the SHA-1 hash of the secret. HMAC-SHA1 replaces a key of more than 64 bytes
-///     by this hash, so it verifies the signatures of RocketMQ's and Apollo's clients. It is empty
-///     for the ID token of a provider
+/// @param signingKey the SHA-1 hash of the secret, with which the signatures of RocketMQ's and
+///     Apollo's clients are verified. They sign with HMAC-SHA1, which first hashes a key of more
+///     than 64 bytes, so this hash works in place of the secret. It is empty for an ID token of
+///     OpenID Connect
 /// @param createdMillis the time of creation, in milliseconds since 1970
 public record AccessToken(
         String name, Kind kind, Bytes hash, Bytes signingKey, long createdMillis, long expiresMillis) {

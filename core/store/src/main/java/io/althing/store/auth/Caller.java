@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 ///     everything while authentication is off, and nothing while it is on
 /// @param origin where and when the request arrived, for the audit log. It is set for
 ///     administrative requests, and null for requests about data
-/// @param proof what the client has proved. The caller has no permissions once that no longer holds
+/// @param proof identifies the user, and the password or token of the login. The caller loses all
+///     permissions when that user is deleted, or when that secret is changed or revoked
 public record Caller(@Nullable String user, @Nullable RequestOrigin origin, LoginProof proof) {
     public static final Caller ANONYMOUS = new Caller(null, null, LoginProof.NONE);
 

@@ -9,12 +9,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// Remembers when each name last lost its user or team, so that a later user of the name inherits
-/// nothing. Immutable.
+/// Remembers when users and teams were deleted, by their names. A new user with the name of a
+/// deleted one therefore inherits nothing. Immutable.
 ///
-/// Whatever refers to a user only by name carries a *stamp*, and is void if the name was deleted
-/// later. A lease, an entry of an ACL or a binding gets [#stampOf] when it is written. The stamp of
-/// a certificate is the start of its validity.
+/// Whatever refers to a user only by name carries a time, its *stamp*. The reference is void if the
+/// name was deleted after that time. A lease, an entry of an ACL or a role binding gets its stamp
+/// from [#stampOf] when it is written. The stamp of a certificate is the start of its validity.
 ///
 /// @param millis the dates of the deletions, by the name of a user or by a [Team#ownRole]
 public record DeletedNames(SortedMap<String, Long> millis) {

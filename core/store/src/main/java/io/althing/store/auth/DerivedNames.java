@@ -7,11 +7,13 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Decides about the permission keys that begin like a name of a team, but have another owner:
+/// Checks the permissions for names that begin with the name of one team, but belong to another
+/// owner. Without this class, the team `shop` would get these names by their prefix:
 ///
-/// - The Kubernetes Service `shop-gw` of the namespace `bank` is the service and the node
-///   `shop-gw.bank.svc`. It belongs to the team of its namespace.
-/// - The node of a member `shop-1` and the sessions on it belong to the whole cluster.
+/// - A Kubernetes Service `shop-gw` in the namespace `bank` appears in the registry as a service
+///   and a node, which are both named `shop-gw.bank.svc`. They belong to the team `bank`.
+/// - A member named `shop-1` appears as a node. That node and its sessions belong to the whole
+///   cluster.
 ///
 /// Nothing changes for a user who is in no team.
 public final class DerivedNames {

@@ -1,7 +1,8 @@
 package io.althing.store.auth;
 
-/// What a client has proved when it logged in. Its connections, streams, tokens and writes carry
-/// this proof, and [AuthState#knows] compares it with the user at each use.
+/// Identifies the user and the secret with which a client has logged in. The client's connections,
+/// streams, tokens and writes carry this record. At each use, [AuthState#knows] checks that the
+/// user still exists, and that the password or token is still valid.
 ///
 /// @param userId the [UserIdentity#id] of the user, or [#ANY]
 /// @param generation the [UserIdentity#generation] of the password, or [#ANY] for a login that

@@ -12,9 +12,10 @@ import org.jspecify.annotations.Nullable;
 /// A permission to read or write a range of names. It is either granted to a role, or needed by a
 /// request.
 ///
-/// @param features the features to which the permission applies, sorted. A granted permission
-///     without features applies to all of them, as every permission does below feature level 3. A
-///     needed permission without features is for names whose prefix identifies their feature
+/// @param features the features to which the permission applies, sorted. In a role, an empty list
+///     means all features; below feature level 3, every permission applies to all of them. In a
+///     request, an empty list means that the name's prefix, such as `topic/`, identifies the
+///     feature
 public record RangePermission(Access access, KeyRange range, List<String> features) {
     /// The kind of access. The ordinals are stored on disk, so add new constants only at the end.
     public enum Access {

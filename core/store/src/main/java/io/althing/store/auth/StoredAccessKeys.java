@@ -6,8 +6,10 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// Finds the users of the secrets that are stored as the keys `apollo-access-key/ENVIRONMENT/USER/NAME`.
-/// `USER` is in lower case, so users whose names differ only in case have the same secrets.
+/// Detects the access keys of Apollo that have lost their user, so that a new user with the same
+/// name cannot inherit them. These secrets are stored as the keys
+/// `apollo-access-key/ENVIRONMENT/USER/NAME`. `USER` is in lower case, so users whose names differ
+/// only in case have the same secrets.
 public final class StoredAccessKeys {
     public static final String PREFIX = "apollo-access-key/";
 

@@ -5,11 +5,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A group of users who share names and limits. A team is stored only as ordinary roles whose names
-/// begin with `NAME:`, and a user belongs to each team of which it has a role.
+/// A group of users who share limits, and who together own keys, topics, services and other
+/// objects. A team is stored only as ordinary roles whose names begin with `NAME:`, and a user
+/// belongs to each team of which it has a role.
 ///
 /// The team exists as long as the role `NAME:team` exists. That role holds the limits of the whole
-/// team. It has no permissions, so it also marks a member who has no other role yet.
+/// team, and has no permissions. A user who has only this role belongs to the team, but may do
+/// nothing yet.
 public record Team(String name) {
 
     @Limit(of = "name of a team", per = Limit.Per.REQUEST, unit = Limit.Unit.CHARACTERS)

@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param tokens the oldest first
 /// @param subject the provider and its identifier of the person; empty for a local user
-/// @param signedInMillis when the provider issued the ID token from which the user has its roles,
-///     or when an administrator revoked one of them. Older ID tokens do not change the roles
+/// @param signedInMillis when the user's roles were last decided: the provider issued the ID token
+///     from which they come, or an administrator revoked a role. Older ID tokens do not change the
+///     roles
 /// @param revokedMillis ID tokens that were issued up to this time are no longer accepted as new
 ///     sessions. Otherwise a revoked ID token would sign in again with its next request
 public record UserLogins(List<AccessToken> tokens, String subject, long signedInMillis, long revokedMillis) {

@@ -6,9 +6,11 @@ import io.althing.store.data.ByteWriter;
 /// One record of the audit log: an administrative change that took effect, or a refused request.
 ///
 /// @param user the user who sent the request; empty if authentication was off
+/// @param origin the member, the client's address and the wall-clock time of the request
 /// @param team the name of the team whose members may read the record; empty for none
-/// @param storedMillis the steady time from which the record's age counts. The origin's time is
-///     not used, because it comes from wall clocks. It is 0 in records of feature level 1
+/// @param storedMillis when the record was stored, in the steady time of
+///     [io.althing.store.module.ClusterTime]. The record's age counts from then, so that a wrong
+///     wall clock cannot make it expire early. It is 0 in records of feature level 1
 public record AuditRecord(String user, RequestOrigin origin, AuditAction action, String team, long storedMillis) {
     /// Commands that name no retention have this one, so it is part of the log's format.
     public static final long RETENTION_MILLIS_DEFAULT = 90 * 86_400_000L;

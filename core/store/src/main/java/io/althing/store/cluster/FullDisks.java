@@ -3,8 +3,9 @@ package io.althing.store.cluster;
 import java.util.List;
 import java.util.SortedSet;
 
-/// Decides what the nearly full disks of members mean for the cluster. As long as a majority of the
-/// voters has space, the cluster accepts new data, and the other members step aside.
+/// Decides, from the members' alarms, whether the cluster accepts new data while disks are nearly
+/// full. It does as long as a majority of the voters has space. The members without space then
+/// leave the leadership and their clients to the others.
 public record FullDisks(SortedSet<MemberAlarm> alarms, MembershipState membership) {
     public boolean isFull(long memberId) {
         return alarms.contains(new MemberAlarm(memberId, MemberAlarm.Kind.DISK_FULL));

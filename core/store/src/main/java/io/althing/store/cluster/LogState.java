@@ -2,8 +2,9 @@ package io.althing.store.cluster;
 
 import java.util.SortedSet;
 
-/// The part of a state that describes a cluster and its log, and not the data. A standby has two:
-/// its own, and the primary's as of the last entry that it has received.
+/// Everything in a store besides the users' data: the position and the hash of the applied log, the
+/// members, the alarms, and the cluster's role. A standby has two of these records: its own, and
+/// the primary's as of the last entry that it has received.
 ///
 /// @param timeMillis the time of the last entry that had a time
 public record LogState(

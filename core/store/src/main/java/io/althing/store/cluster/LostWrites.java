@@ -1,12 +1,13 @@
 package io.althing.store.cluster;
 
-/// Marks the last promotion that may have lost writes. The old primary may have issued numbers that
-/// this cluster has never seen, and none of them may be issued again.
+/// Marks the last promotion of a standby that may have lost writes. In those writes, the old
+/// primary may have given clients ids, sequence numbers or fencing tokens that this cluster has
+/// never seen. None of them may be issued again.
 ///
 /// A number that is derived from the revision needs no care, because the revision jumps at such a
-/// promotion. A feature that counts by itself must skip numbers when it next uses a counter for
-/// which [#mayAffect] is true. A counter without a row is affected too, because the old primary may
-/// have created the row.
+/// promotion. A feature that stores its own counter must call [#mayAffect] before it uses the
+/// counter, and skip numbers if the result is true. That includes a counter that does not exist
+/// here yet, because the old primary may have created it.
 ///
 /// @param revision the revision to which the cluster jumped; 0 if no write was ever lost
 /// @param timeMillis the time of that promotion

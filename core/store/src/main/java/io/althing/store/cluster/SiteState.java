@@ -5,10 +5,11 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The role of a cluster, and what it knows of the clusters at other sites.
+/// The role of a cluster, and what it knows of the clusters at other sites. A cluster is a primary,
+/// a standby, or *retired*: a former primary that no longer accepts writes.
 ///
-/// @param history the time of the first report of a standby; 0 before that. It tells this cluster
-///     from one that was created again with the same id
+/// @param history distinguishes this cluster from one that was created again with the same id. It
+///     is the time at which a standby first reported to this cluster; 0 before that
 /// @param generation the [Successor#generation] of this cluster's last promotion; 0 if it had none
 /// @param predecessor the id of the cluster from which this cluster took over; 0 if there is none
 /// @param isPredecessorRetired whether the predecessor is known to accept no writes

@@ -2,7 +2,8 @@ package io.althing.store.cluster;
 
 import java.util.List;
 
-/// All that a cluster knows about its role and about the clusters at other sites.
+/// Combines the [SiteState], which every cluster has, with the progress of a standby. Its methods
+/// answer questions that need both, such as where the primary is.
 ///
 /// @param standby [StandbyState#NONE] unless the cluster is a standby
 public record Sites(SiteState own, StandbyState standby) {

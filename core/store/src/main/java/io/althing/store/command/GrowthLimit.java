@@ -4,13 +4,14 @@ import io.althing.store.command.CommandResult.Failure;
 import io.althing.store.data.Limit;
 import org.jspecify.annotations.Nullable;
 
-/// Says how much a request to a module may add. The member that proposes the request chooses the
-/// limit from its own quotas. The limit is part of the command, so all members reach the same
-/// result, even if their quotas differ.
+/// Says whether a request to a module may add rows, bytes or leases to the store. The member that
+/// proposes the request chooses the constant from its own quotas. The limit is part of the command,
+/// so all members reach the same result, even if their quotas differ.
 ///
-/// The store measures what the request has really added. So renewals, releases, deletions and
-/// overwrites succeed in every feature, and no feature has to list them. The few bytes that a
-/// renewal adds are not counted: see [io.althing.store.module.Workspace#runOutsideQuota].
+/// The store runs the request, measures what it has really added, and undoes it if that is too
+/// much. So renewals, releases, deletions and overwrites succeed in a full feature, and the feature
+/// need not declare which operations add data. The few bytes that a renewal adds are not counted:
+/// see [io.althing.store.module.Workspace#runOutsideQuota].
 ///
 /// The ordinals are stored in the log, so add new constants only at the end.
 public enum GrowthLimit {

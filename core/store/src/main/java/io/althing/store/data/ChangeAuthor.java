@@ -2,9 +2,10 @@ package io.althing.store.data;
 
 /// Says who made the changes of one revision, when, and how.
 ///
-/// The author is stored once for each command and keyspace, inside the row of the change with the
-/// smallest key. A row of its own would cost each put a second write, and each compaction a second
-/// deletion. No command reads the author, so it is not part of any hash.
+/// A command can change many keys of a keyspace, and each change has a row. The author is stored
+/// only in the row with the smallest key. A separate row for the author would cost each put a
+/// second write, and each compaction a second deletion. No command reads the author, so it is not
+/// part of any hash.
 ///
 /// @param atMillis the cluster's time, in milliseconds since 1970
 /// @param user empty for a client without a login, and for the cluster itself

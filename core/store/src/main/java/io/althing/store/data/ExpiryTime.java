@@ -1,6 +1,7 @@
 package io.althing.store.data;
 
-/// The part of the cluster's time that decides whether a token or a report has expired.
+/// The current time of the cluster, with only the methods that a check for expiry needs. Tokens and
+/// the reports of standbys use it. [io.althing.store.module.ClusterTime] implements it.
 public interface ExpiryTime {
     /// Returns the date, in milliseconds since 1970.
     long dateMillis();

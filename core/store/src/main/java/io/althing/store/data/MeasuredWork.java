@@ -3,9 +3,10 @@ package io.althing.store.data;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The work that the current thread does for a request, as the core sees it. The platform measures
-/// such work, and can cancel it. Every read of the published state reports its steps here. The
-/// thread that applies commands and the simulator have no measured work.
+/// The hook through which the store's reads can be measured and cancelled. The platform's
+/// `WorkScope` installs an instance on a thread while that thread works for a request. Every read
+/// of the published state reports its progress to the instance, which throws if the request is
+/// cancelled. The thread that applies commands and the simulator have no instance.
 public abstract class MeasuredWork {
     private static final ThreadLocal<@Nullable MeasuredWork> CURRENT = new ThreadLocal<>();
 

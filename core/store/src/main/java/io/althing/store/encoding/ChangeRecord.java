@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// metadata, and last the value. The *head* is everything before the value. From feature
 /// level 2 on, the head can begin with a [ChangeAuthor].
 ///
-/// A *milestone* is a version that lets a reader skip over many versions of a key when it searches
-/// for an old one.
+/// Each version of a key links to the previous version. Every 64th version is a *milestone*, which
+/// also links to the previous milestone. So a search for an old version can skip 64 versions at a
+/// time.
 ///
 /// @param isDelete whether the key was deleted. Then only `subRevision` and `previous` are
 ///     meaningful
@@ -27,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 /// @param milestone if this version is a milestone, the revision of the key's previous milestone;
 ///     otherwise, or if there is none, 0
 /// @param account the [io.althing.store.auth.User#account] that the pair is charged to; 0 for none
-/// @param stateBytes the offset in the row of the part that does not depend on compaction
+/// @param stateBytes the offset in the row after the links to earlier versions. The state hash
+///     covers the row from there on, because the links depend on what was compacted
 /// @param headBytes the offset of the value in the row
 public record ChangeRecord(
         boolean isDelete,

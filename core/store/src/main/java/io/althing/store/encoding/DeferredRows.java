@@ -15,12 +15,14 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Writes the rows of large deletions in small steps, after their revisions are published. Writing
-/// them at once would block all other writers for seconds. Thread-safe.
+/// Writes the history of large deletions in small steps, after their revisions are published. The
+/// history needs one row for each deleted key, and writing them at once would block all other
+/// writers for seconds. Thread-safe.
 ///
-/// The batch of the revision has only a *note* with the range. The last step removes the note.
-/// Until then the index takes no checkpoint, so after a crash the start finds the deleted keys
-/// again: they are the keys of that range when the replay of the changes reaches the note.
+/// The batch of the revision stores only a *note* with the deleted range, and the last step removes
+/// the note. The index takes no checkpoint while a note exists. After a crash, the start therefore
+/// loads an index that is older than the deletion, and replays the later changes. When it reaches
+/// the note, the index has exactly the keys whose rows must be written.
 ///
 /// No reader sees that rows are missing. A scan of the revision's changes first writes the
 /// remaining rows, and a read of the past looks at the [#deletions] themselves.

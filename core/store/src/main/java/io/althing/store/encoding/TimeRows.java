@@ -10,10 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Encodes the steady time (see [ClusterTime]) in the engine's meta column, and for snapshots. The
-/// rows exist from feature level 2 on. They belong to the data, whose deadlines refer to them, so a
-/// standby has the rows of its primary.
+/// rows exist from feature level 2 on. The deadlines in the data are in this time, so the rows are
+/// copied with the data: a standby has the rows of its primary.
 ///
-/// The marks have a row of their own, because the time changes with each entry and they do not.
+/// The [ClusterTime#marks], which record how the steady time has differed from the date, have a row
+/// of their own. The time changes with each entry, and the marks rarely do.
 public final class TimeRows {
     private static final byte[] TIME = {'T', 0};
     private static final byte[] MARKS = {'T', 1};

@@ -3,8 +3,9 @@ package io.althing.store.engine;
 import io.althing.store.memory.HeapShare;
 import java.util.function.LongPredicate;
 
-/// The part of a disk that an engine may use. The defaults are for an engine whose disk has no
-/// owner, such as that of a restore. Implementations are thread-safe.
+/// Says how much of the disk an engine may use. A running member implements this from its budget
+/// for the disk. The default methods set no limit on the disk, for an engine outside of a member,
+/// such as that of a restore. Implementations are thread-safe.
 public interface EngineSpace {
     EngineSpace UNLIMITED = new EngineSpace() {};
 

@@ -10,14 +10,15 @@ import io.althing.store.tree.Tree;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The row that describes the last checkpoint of the index. It has everything that a start would
-/// otherwise have to compute from all keys.
+/// The row that describes the last checkpoint of the index, which consists of B+trees on the disk.
+/// The row has the roots of the trees, and the totals of the stored bytes. So a start need not read
+/// all keys.
 ///
 /// @param revision the revision whose state the trees show; 0 before the first checkpoint
 /// @param nextPageId an id above those of all pages of the checkpoint. A crash can leave pages with
 ///     higher ids, which are then overwritten
 /// @param keyspaces the keyspaces that have keys, by number
-/// @param keyBytes the bytes that are charged for keys, by account
+/// @param keyBytes the bytes of the keys that each user has stored, by the user's account number
 /// @param parts the same bytes by account and keyspace; empty at feature level 1
 record IndexCheckpoint(
         long revision,

@@ -10,8 +10,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The current keys of one keyspace, and everything that is derived from them: their total size,
-/// their attachments to leases, and the charges of their users. Commands, the start and imports all
-/// change keys through this class, so they cannot disagree. Not thread-safe.
+/// their attachments to leases, and the bytes that count against each user's limit. Every change of
+/// a key goes through this class, whether a command applies it, a starting member replays it, or it
+/// is imported. So the derived data cannot differ between these ways. Not thread-safe.
 public final class KeyspaceIndex {
     /// Reading this many bytes of a value at the start takes about as long as applying one change.
     private static final int VALUE_BYTES_PER_CHANGE = 1 << 10;

@@ -5,9 +5,10 @@ import io.althing.store.data.WorkBudget;
 import io.althing.store.encoding.DeferredRows;
 import java.util.List;
 
-/// Deletes ranges of keys, and decides whether the rows of a deletion are written at once or later
-/// in small steps. Members may differ in that decision, because neither results nor charges depend
-/// on it.
+/// Deletes ranges of keys. Each deleted key needs a row in the history, and this class decides
+/// whether those rows are written at once or later by [DeferredRows]. Members may decide
+/// differently, because the decision changes neither the command's result nor the work that is
+/// counted against its budget.
 ///
 /// @param largeDeletionKeys the number of keys from which the rows of a deletion are deferred
 public record RangeDeleter(

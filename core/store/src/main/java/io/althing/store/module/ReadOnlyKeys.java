@@ -4,8 +4,9 @@ import io.althing.store.data.KeyRange;
 import java.util.List;
 import java.util.function.Function;
 
-/// Caches the keys of clients that the [WriteGuard] has made read-only. Every delivery to a watcher
-/// needs them, so they are read only once for each revision. Thread-safe.
+/// Caches the ranges of etcd's keys that are read-only because a live migration is copying them;
+/// see [WriteGuard]. Watches on these keys are cancelled, so every delivery to a watcher checks the
+/// ranges. They are therefore read only once for each revision. Thread-safe.
 public final class ReadOnlyKeys {
     private record Known(long revision, List<KeyRange> ranges) {}
 

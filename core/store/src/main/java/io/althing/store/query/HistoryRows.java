@@ -20,13 +20,16 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the rows of the history of clients' keys, and charges each row that it returns. A read of
-/// the past has no other access to these rows, so it cannot forget a charge. Not thread-safe.
+/// Reads the rows of the history of clients' keys, and charges each returned row to the read's
+/// budget of work. A read of the past has no other access to these rows, so it cannot forget a
+/// charge. Not thread-safe.
 ///
-/// All members must charge the same, although they publish and clean up at different times. So
-/// changes that the engine lacks count too, and compacted deletions do not count. The engine needs
-/// time to pass over compacted deletions until it has dropped them. Scanned parts are therefore
-/// remembered, so that the reads of a log entry do not pass over them again and again.
+/// All members must charge the same, although they write to the engine and clean up at different
+/// times. So a change is charged even if it is still only in memory. A compacted deletion is never
+/// charged, even if the engine still has its row.
+///
+/// Skipping such rows takes time that no budget counts. This class therefore remembers the parts
+/// that it has scanned, so that the reads of one log entry do not scan them again and again.
 final class HistoryRows {
     private static final int CHANGE_STEPS = 60;
     private static final int DELETION_STEPS = 20;

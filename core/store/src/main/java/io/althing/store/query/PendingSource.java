@@ -17,8 +17,9 @@ import java.util.Objects;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The source for reads inside a transaction. It includes the transaction's own changes and those
-/// of earlier commands, whether or not they are published.
+/// Supplies the keys and values for the range reads inside a transaction. They include the
+/// transaction's own changes and those of earlier commands, even if other readers cannot see these
+/// yet.
 public final class PendingSource implements RangeReader.Source {
     private final PendingKeyspace keyspace;
     private final Engine engine;

@@ -8,8 +8,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.function.Function;
 
-/// The rules that keep one owner from locking the others out of a shared capacity, even if that
-/// owner has no limits of its own.
+/// The rules that keep one *owner*, a team or a user, from taking all of a shared capacity, such as
+/// the leases of a cluster or the places in a queue. They apply even if the owner has no configured
+/// limits. The usual rule is [#isReached]: the last eighth is reserved for owners who hold little.
 public final class FairShares {
     /// Stands for work and data to which no share applies, such as those of the cluster itself.
     public static final String NO_OWNER = "";

@@ -16,9 +16,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The mutable form of a [LogState]. Commands read and change it in the same way whether it is the
-/// cluster's own, or that of the primary whose entries a standby applies. So both clusters compute
-/// the same state hash. Used on the apply thread only.
+/// A [LogState] that commands are changing. A standby has two instances: one for its own log, and
+/// one to which it applies the primary's entries. The primary applies those entries to the same
+/// class, so both clusters compute the same state hash. Used on the apply thread only.
 public final class PendingLog {
 
     private final RowWriter rows;

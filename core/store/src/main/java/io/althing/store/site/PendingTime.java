@@ -6,8 +6,10 @@ import io.althing.store.encoding.TimeRows;
 import io.althing.store.module.ClusterTime;
 import io.althing.store.module.EntryTime;
 
-/// The time that commands see, including entries that are not published yet. Only the entries of a
-/// primary advance the steady time, because it belongs to the data. Used on the apply thread only.
+/// Holds the [ClusterTime] of the entry that is being applied, which can be ahead of the time that
+/// readers see. Only the entries of a primary advance the steady time. A standby's own entries do
+/// not, because the deadlines in its data must stay equal to the primary's. Used on the apply
+/// thread only.
 public final class PendingTime {
     private ClusterTime time;
     private ClusterTime published;

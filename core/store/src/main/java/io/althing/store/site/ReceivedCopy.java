@@ -16,9 +16,9 @@ import java.util.Objects;
 
 /// Turns a full copy of a primary's store into the store of a standby.
 ///
-/// The copy arrives through the standby's log, and waits in rows of the standby's old store. So a
-/// restart or a snapshot cannot lose a part of it, and the old data can be read and promoted until
-/// the copy is complete.
+/// The copy arrives in parts through the standby's log, and each part is stored as a row in the
+/// standby's old store. So a restart or a snapshot cannot lose a part. Until the copy is complete,
+/// the standby serves reads from its old data, and can be promoted with that data.
 public final class ReceivedCopy {
 
     private ReceivedCopy() {}

@@ -3,9 +3,10 @@ package io.althing.store.tree;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
 
-/// Limits the heap that written nodes take, with the CLOCK algorithm: the oldest node is evicted,
-/// unless it was used since its last turn. Thread-safe. A cache hit does not call this class and
-/// takes no lock, because it only follows a [PageRef].
+/// Caches the nodes of the index's B+trees that also exist as pages on the disk, and limits the
+/// heap that they take. It uses the CLOCK algorithm: the oldest node is evicted, unless it was used
+/// since it was last examined. Thread-safe. A cache hit does not call this class and takes no lock,
+/// because it only follows a [PageRef].
 final class PageCache {
     private final long limitBytes;
 

@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
 /// link in the group's chain of changes. When it falls behind, its position is a revision, and it
 /// catches up from the recent revisions in memory or from the store.
 ///
-/// To join the chain without a gap or a duplicate, the watcher first reads the hub's revision, and
-/// then the end of the chain under the group's lock. It may join once it has delivered everything
-/// up to both revisions. All later links are newer than both, because the hub raises its revision
-/// only after it has appended to all chains.
+/// To join the chain without a gap or a duplicate, the watcher reads two revisions in this order:
+/// that of the [WatchHub], and then, under the group's lock, that of the chain's last link. It may
+/// join once it has delivered everything up to both. All later links are newer than both, because
+/// the hub raises its revision only after it has appended to all chains.
 final class GroupWatcher implements StoreWatcher {
     private static final int MAX_REVISIONS = 1_000;
 

@@ -23,9 +23,10 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Builds the statements that make a namespace in Apollo's database equal to the cluster's. They
-/// write the rows that Apollo's admin service would write. Its config services then find the
-/// change by the row in `ReleaseMessage`, as they do for every release.
+/// Builds the SQL statements that copy a namespace from Althing back into Apollo's database. They
+/// write the rows that Apollo's admin service would write, including a row in the table
+/// `ReleaseMessage`. Apollo's config services poll that table, and so notify their clients as for
+/// any release.
 final class ApolloChange {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyyMMddHHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);

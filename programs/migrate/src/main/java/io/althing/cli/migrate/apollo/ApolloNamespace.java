@@ -19,11 +19,12 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A namespace in one cluster, as Apollo stores it. Two sides are equal if these records are.
+/// A namespace in one of Apollo's clusters, as Apollo stores it. A migration converts the
+/// namespaces of both Apollo and Althing into this form, and compares the records.
 ///
 /// @param release the released items; null if there is no release
 /// @param items the items as they were last edited
-/// @param obstacle why the other side cannot hold the namespace; empty if it can
+/// @param obstacle why the namespace cannot be copied to the other system; empty if it can
 record ApolloNamespace(
         @Nullable Map<String, String> release,
         Map<String, String> items,

@@ -15,7 +15,8 @@ import java.util.function.LongConsumer;
 /// the change. `ReleaseMessage` names each namespace whose clients must read again. `Audit` names
 /// edited items and new namespaces.
 ///
-/// A position cannot hold the ids of both tables, so a new follower compares all namespaces.
+/// A migration can store only one number as the position of its feed, and this feed would need the
+/// ids of both tables. So it cannot resume: a restarted migration compares all namespaces.
 final class MessageFeed implements NameFeed {
     private static final IdTail.Query MESSAGES = new IdTail.Query("ReleaseMessage", "Id", "", "Message");
     private static final IdTail.Query AUDIT = new IdTail.Query(

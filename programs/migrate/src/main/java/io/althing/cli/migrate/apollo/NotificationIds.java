@@ -8,12 +8,14 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Keeps the ids of Apollo's notifications above the cluster's revision. Apollo notifies a client
-/// only of ids above the last one that the client has seen, which may be a revision.
+/// Raises the ids of Apollo's notifications above Althing's revision, to prepare for a rollback.
+/// Apollo notifies a client only of ids above the last one that the client has seen. A client that
+/// returns from Althing has last seen a revision, and would otherwise miss all releases.
 ///
-/// The ids cannot jump: a config service queries each id that it has not seen ten more times, in
-/// one statement, and notifies no client while that fails. So the ids are raised with empty
-/// messages, which it ignores. They are deleted when it has long read them.
+/// The ids must not jump. Apollo's config service takes each skipped id for a late transaction, and
+/// looks it up ten more times. It puts all these ids into one statement, and notifies no client
+/// while that statement fails. So this class inserts an empty message for each id, which Apollo
+/// ignores. It deletes the empty messages after five minutes or more.
 final class NotificationIds {
     /// Allows 5,000 empty messages a second, so that real messages do not wait behind many.
     private static final Duration PAUSE_PER_MESSAGE = Duration.ofNanos(200_000);

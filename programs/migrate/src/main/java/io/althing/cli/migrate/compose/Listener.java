@@ -1,6 +1,7 @@
 package io.althing.cli.migrate.compose;
 
-/// A setting of the member that says on which ports a protocol listens.
+/// The flags of `althing serve` that set the port of a protocol. The converted Compose file uses
+/// them, so that Althing listens on the ports of the services that it replaces.
 enum Listener {
     ETCD("", "listen-client-urls", "http", 2379),
     ZOOKEEPER("zookeeper", "zookeeper-listen-urls", "tcp", 2181),

@@ -9,7 +9,8 @@ import java.util.Set;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
 
-/// Rewrites the keys with which a service that stays refers to replaced services.
+/// Rewrites `depends_on`, `links` and `network_mode` of an application's service in a Compose file,
+/// so that they name Althing instead of the services that Althing replaces.
 final class ServiceReferences {
     private static final String SHARED_NETWORK = "service:";
 

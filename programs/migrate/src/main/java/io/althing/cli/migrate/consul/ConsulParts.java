@@ -43,7 +43,7 @@ final class ConsulParts {
                                 + text(key, "Value").length());
     }
 
-    /// Compares strings, because Gson may compare numbers as doubles, which lose bits of the flags.
+    /// Compares the keys as JSON text, so that equal numbers match whichever type of node holds them.
     private static Match compare(ObjectNode key, ConsulHttp target) throws IOException {
         List<ObjectNode> found = target.list("kv/" + ConsulHttp.encoded(text(key, "Key")));
         return Match.of(

@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// The keys of a running Consul.
+/// Reads, follows and writes the keys of a running Consul for a live migration.
 final class ConsulSource implements MigrationSource {
     private static final int BATCH_KEYS = 512;
     private static final int VALUE_BYTES_MAX = 512 << 10;

@@ -16,9 +16,11 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/// The changes of Consul's keys. Consul has no stream of changes. So whenever its index has moved,
-/// the feed lists all keys, and compares their indexes with the last list. That takes longer with
-/// more keys, and so do the lag and the pause of a switch.
+/// Finds the changes of Consul's keys. Consul has no stream of changes. So whenever its index has
+/// moved, the feed lists all keys, and compares their indexes with the last list.
+///
+/// A list takes longer with more keys. That delays each copy, and lengthens the pause in which
+/// clients cannot write while they are switched to Althing.
 final class KeyFeed implements NameFeed {
     private final ConsulHttp consul;
     private final String prefix;

@@ -24,8 +24,13 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
-/// Writes keys back to Consul. Each transaction checks the index of the key with the marks. The
-/// stand-ins are locked by a session without a TTL, on a node of their own without checks.
+/// Copies keys from Althing back to Consul, after the clients have switched. Each transaction
+/// checks that the migration's own key, which has the marks of
+/// [io.althing.cli.migrate.engine.History], is unchanged. So a follower that was replaced cannot
+/// write.
+///
+/// A lock that is held in Althing gets a locked copy in Consul, its *stand-in*. One session without
+/// a TTL holds all stand-ins, on a node of its own that has no health checks.
 final class KeyWrites {
     /// A key with a larger value does not fit into a transaction.
     private static final int TRANSACTION_BYTES_MAX = 300 << 10;

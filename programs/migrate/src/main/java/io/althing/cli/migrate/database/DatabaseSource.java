@@ -22,8 +22,9 @@ import java.util.stream.Stream;
 
 /// The base class of the sources whose configuration is in a database.
 ///
-/// On the way back, a namespace that the source cannot hold does not stop the others. The follower
-/// warns about it and keeps it in its queue, so the lag grows and a rollback is refused.
+/// After the switch, changes are copied from Althing back to the database. If the old system cannot
+/// store a namespace, the other namespaces are still copied. The migration warns about that
+/// namespace and keeps it in its queue, so its lag grows and a rollback is refused.
 public abstract class DatabaseSource implements MigrationSource {
     private static final int TEXT_LENGTH_MAX = 1 << 20;
     private static final int CANARIES_MAX = 20;

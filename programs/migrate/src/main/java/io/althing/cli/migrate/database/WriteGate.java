@@ -16,16 +16,20 @@ import java.util.List;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
 
-/// Makes the copied names read-only in the source's database, and keeps old followers out.
+/// Makes the copied names read-only in the database of Nacos or Apollo, which is called *closing*
+/// it. It also rejects the writes of a follower, the process of a migration, once a newer follower
+/// has taken over.
 ///
-/// A row in the table `althing_migration` says whether the source is closed, and has the fence of
-/// the newest follower. Triggers on the source's tables read that row with a shared lock, and
-/// reject the write if they must. So a change of the row waits for all transactions that have
-/// passed a trigger, and no write can take effect after it.
+/// A row in the table `althing_migration` says whether the source is closed. It also has a number
+/// that identifies the newest follower, its *fence*. Triggers on the source's tables read that row
+/// with a shared lock. They reject a client's write while the source is closed, and any write with
+/// an older fence. So a change of the row waits for all transactions that have passed a trigger,
+/// and no such write can take effect after it.
 ///
-/// A write that the follower sends through the source's server carries a *ticket* instead of the
-/// fence. The source's clients can read tickets in its history. So a ticket is a hash of the
-/// written name and of a secret in the row, and that secret lasts only for one batch of writes.
+/// A write that the follower sends through the source's server cannot carry the fence, and has a
+/// *ticket* in one of its fields instead. The source's clients can read tickets in its history. So
+/// a ticket is a hash of the written name and of a secret in the row, and that secret lasts only
+/// for one batch of writes.
 public final class WriteGate {
     /// The variable in which a connection of the follower shows its fence to the triggers.
     public static final String OWN_FENCE = "@althing_fence";

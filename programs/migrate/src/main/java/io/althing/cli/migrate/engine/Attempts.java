@@ -5,8 +5,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The last attempt to write each name, so that an equal write is not repeated in every round.
-/// Several threads may use it for different names.
+/// Remembers the last attempt to write each item, by the item's name. A migration looks for
+/// differences again and again. With this class, it waits before it repeats a write that was
+/// rejected, or that the target does not show yet. Changed content is written at once. Several
+/// threads may use it for different names.
 public final class Attempts<K> {
     private record Attempt(Object content, long dueNanos, String problem) {}
 

@@ -5,13 +5,17 @@ import io.althing.api.v1.Migration.Move;
 import io.althing.api.v1.Migration.Phase;
 import java.time.Duration;
 
-/// The state machine of a follower: it chooses each step from the outcome of the last step, the
-/// migration's record and the time. It does no I/O, and reads no clock.
+/// The state machine of a [Follower], the process that runs a live migration. It chooses each step
+/// from the outcome of the last step, the migration's record and the time. It does no I/O, and
+/// reads no clock.
 ///
-/// Only one side accepts writes at any time. A switch closes the source, and then opens the
-/// cluster. A rollback closes the cluster, records the new direction, and then opens the source.
-/// After each failure, the follower claims the migration again, and checks the history of both
-/// sides before it changes anything.
+/// Only one side accepts the writes of clients at any time. That side is *open*, and the other is
+/// *closed*. A *switch* closes the source, which is the old system, and then opens the cluster. A
+/// *rollback* closes the cluster, records the new direction, and then opens the source.
+///
+/// After each failure, the follower first *claims* the migration again, which makes all its earlier
+/// calls to the cluster invalid. It then checks the [History] of both sides before it changes
+/// anything.
 final class Course {
     /// A switch or a rollback that has not copied the last change after this time is given up.
     private static final Duration PAUSE_MAX = Duration.ofSeconds(5);

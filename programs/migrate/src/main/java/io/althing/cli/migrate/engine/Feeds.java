@@ -7,10 +7,13 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// The feeds of both sides, and the names that they have reported and that are not handled yet.
+/// Follows the changes of the old system and of the cluster, each with a [NameFeed]. It holds the
+/// names of the changed items until they are handled.
 ///
-/// The passive side is watched once the migration has switched. Sessions there may still hold
-/// locks, whose stand-ins on the active side must end with them.
+/// Clients write to the *active* side, and the *passive* side receives copies. The passive side is
+/// followed too once the clients have moved. Sessions there may still hold locks, which have
+/// placeholders on the active side, called *stand-ins*. A stand-in must be removed when its lock is
+/// released.
 final class Feeds implements AutoCloseable {
     /// The names that must be copied.
     final Set<ByteString> dirty = new TreeSet<>(Items.NAME_ORDER);

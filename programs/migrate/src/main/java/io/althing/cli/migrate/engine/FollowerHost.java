@@ -6,7 +6,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What a follower needs from its process, besides the two sides.
+/// Provides a [Follower] with clocks, pauses, random texts, output, threads, and a file for
+/// replaced items. The simulator has its own implementation.
 public interface FollowerHost {
     /// The maximum number of tasks that [#each] runs at a time.
     int TASKS_MAX = 8;

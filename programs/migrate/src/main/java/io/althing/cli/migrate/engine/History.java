@@ -5,12 +5,14 @@ import java.io.IOException;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// Proves that both sides continue the history that the migration has seen.
+/// Detects that a side of a migration has lost data, because it was restored from a backup,
+/// emptied, or exchanged for another system.
 ///
-/// The follower writes a new random *mark* into the source, and then stores it in the cluster.
-/// Beside its newest mark, the source has the mark that the cluster had at that time. So the
-/// cluster's mark is always one of the source's two, unless a side is empty, older or another
-/// system. A revision would not show that, because it grows again.
+/// The [Follower] writes a new random *mark* into the source, and then stores it in the cluster. It
+/// can crash between these two writes, so the source keeps two marks: the new one, and the one that
+/// the cluster had before. The cluster's mark is therefore always one of the source's two, unless a
+/// side has lost data. Comparing revisions would not work, because a restored system reaches its
+/// former revision again with other writes.
 ///
 /// The follower does this between each read and the writes that follow from the read. The source
 /// accepts writes only while it has the writer's mark, so the mark also fences old followers out.

@@ -16,8 +16,9 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Collectors;
 
-/// Makes the passive side's items equal to the active side's, and ends stand-ins whose holders are
-/// gone. Each write follows a new mark of the [History].
+/// Copies items from the *active* side, to which clients write, to the *passive* side. It also
+/// removes a *stand-in*, the copy of a held lock, when the lock's holder is gone. Before it writes,
+/// it checks with a new mark of the [History] that neither side has lost data.
 final class ItemCopier {
     private static final int BATCH_NAMES = 1_000;
     private static final int EXAMPLES_MAX = 10;

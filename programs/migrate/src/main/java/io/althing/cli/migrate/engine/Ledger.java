@@ -8,8 +8,9 @@ import io.althing.api.v1.ReportMigrationRequest;
 import java.time.Duration;
 import java.util.Locale;
 
-/// A follower's access to the migration's record in the cluster. The record has all that a
-/// successor needs.
+/// Reads and updates the migration's record in the cluster for a [Follower], the process that runs
+/// the migration. The record has the phase and the progress, so that a new process can continue if
+/// this one ends.
 public final class Ledger {
     private static final Duration POLL = Duration.ofMillis(200);
     private static final Duration REPORT = Duration.ofSeconds(1);

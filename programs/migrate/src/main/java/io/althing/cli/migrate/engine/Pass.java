@@ -11,8 +11,11 @@ import java.util.Set;
 import java.util.function.LongConsumer;
 
 /// One pass over the items of a [Part]. It compares each item with the cluster, optionally writes
-/// it, and counts the results. It is all of a copy that is made once, the first phase of a live
-/// migration of items, and each round of a migration of services.
+/// it, and counts the results. Passes are used by:
+///
+/// - `migrate from`, which copies the data once;
+/// - a live migration of keys or configuration, for its first copy;
+/// - a live migration of services, for each of its rounds.
 public final class Pass<T> {
     private static final long BATCH_BYTES_MAX = 256 << 10;
     private static final int EXAMPLES_MAX = 5;

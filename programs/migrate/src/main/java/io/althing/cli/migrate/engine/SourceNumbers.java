@@ -3,15 +3,20 @@ package io.althing.cli.migrate.engine;
 import java.io.IOException;
 import java.time.Duration;
 
-/// Keeps the source's revision, zxid or index in step with the cluster's on the way back. A source
-/// can raise its number only by one with each write.
+/// Raises the old system's revision, zxid or index to that of the cluster, after the clients have
+/// switched to the cluster. If they return in a rollback, they must not see that number go back.
+/// The old system, the *source*, can raise its number only by one with each write, so this takes
+/// writes that serve no other purpose.
 ///
-/// Clients of etcd and Consul compare these numbers, so one number must never name two values of a
-/// key. The cluster therefore skips a range of revisions, the *reservation*, and the source writes
-/// its copies only with these numbers. The cluster also compacts its history up to the end of the
-/// reservation. So a watch that continues from any revision of the source gets a compaction error.
+/// Clients of etcd and Consul also use these numbers in conditional writes. If a key had the
+/// revision 500 on both sides, but with different values, such a write could wrongly succeed. The
+/// cluster therefore skips a range of revisions, the *reservation*, and changes are copied to the
+/// source only while its number is in that range. The cluster also compacts its history up to the
+/// end of the reservation. So a watch that continues from any revision of the source gets a
+/// compaction error.
 ///
-/// The numbers of other sources only follow the cluster's as closely as they can.
+/// The other systems need no reservation. Their numbers only follow the cluster's as closely as
+/// they can.
 final class SourceNumbers {
     /// Covers the marks, the ends of leases, and the follower's reports during a rollback.
     private static final int MARGIN = 16;

@@ -6,7 +6,9 @@ import io.althing.api.v1.Migration.Phase;
 import io.althing.api.v1.MoveMigrationRequest;
 import io.althing.api.v1.ReportMigrationRequest;
 
-/// The operator's choices after a migration has stopped because a side has gone back in time.
+/// Explains and records the operator's choice after a migration has stopped because one side has
+/// lost data, for example by a restore from a backup. The operator can bring that data back, trust
+/// the cluster, or trust the old system.
 public final class Stop {
     private static final long MOVE_MILLIS = 60_000;
 

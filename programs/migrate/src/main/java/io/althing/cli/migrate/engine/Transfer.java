@@ -4,9 +4,13 @@ import io.althing.api.v1.Migration;
 import java.io.IOException;
 import java.time.Duration;
 
-/// Moves one kind of data for a [Follower], which decides when each of these calls is made.
-/// [Replication] moves items. The instances of services have another implementation, because they
-/// flow in both directions at once, and no side is ever closed.
+/// Copies one kind of data, and performs the steps of a switch and a rollback for it. The
+/// [Follower] decides when each method is called. There are two implementations:
+///
+/// - [Replication] copies keys, znodes and configuration in one direction at a time. Only one side
+///   accepts writes.
+/// - `ServiceTransfer` copies the registrations of services in both directions at once. Both sides
+///   always accept writes.
 public interface Transfer extends AutoCloseable {
     /// What the state machine must know about the source.
     ///

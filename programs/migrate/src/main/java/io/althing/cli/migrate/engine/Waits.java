@@ -13,7 +13,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
 
-/// Waits for the follower and its sources, in which an interrupt becomes an [IOException].
+/// Methods that pause, wait for futures and run tasks in parallel. They throw an [IOException] if
+/// the thread is interrupted, so a migration handles that like any other failure.
 public final class Waits {
     private Waits() {}
 

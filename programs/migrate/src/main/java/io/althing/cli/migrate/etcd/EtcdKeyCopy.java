@@ -11,12 +11,13 @@ import io.althing.client.kv.Put;
 import io.althing.client.kv.Transaction;
 import org.jspecify.annotations.Nullable;
 
-/// The steps that give a key of etcd the cluster's value and version, with one put for each
-/// version. A key whose version is too high was deleted and created again in the cluster, so it is
-/// deleted here too.
+/// The writes that copy one key from the cluster back to etcd, with its value and its version. A
+/// client cannot set a version in etcd, so the key is put once for each version that it lacks. If
+/// etcd's version is too high, the key was deleted and created again in the cluster. It is then
+/// first deleted in etcd too.
 ///
-/// Each step has a condition, so that it cannot replace a stray write. The steps after the first
-/// put are equal, so their order does not matter.
+/// Each write has a condition, so it fails if a client has changed the key in etcd meanwhile. All
+/// writes after the first put are identical, so they may be applied in any order.
 final class EtcdKeyCopy {
     private final Bytes key;
     private final Bytes value;

@@ -24,13 +24,14 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /// Makes a prefix of etcd read-only by changing the permissions of its roles. An alarm would also
-/// stop writes, but it would stop those of the way back too.
+/// stop the clients' writes, but the migration could then no longer copy changes back to etcd.
 ///
-/// A plan has one line for each range of a role: the role, the range, and the kind of permission
-/// before and after the change.
+/// The changes are first written down as a *plan*, so that they can be repeated and undone. A plan
+/// has one line for each range of a role: the role, the range, and the kind of permission before
+/// and after the change.
 ///
-/// etcd 3.7 renews a lease only for a user who may write all of its keys. So each key that has a
-/// lease at the switch stays writable for its roles, until it no longer has one. The permission for
+/// etcd 3.7 renews a lease only for a user who may write all of its keys. So a key that has a lease
+/// when the prefix becomes read-only stays writable until it loses that lease. The permission for
 /// such a *held* key is the range from the key to the next possible key.
 final class EtcdRoles {
     private static final int HELD_KEYS_MAX = 2_000;

@@ -33,8 +33,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 
-/// A running etcd 3.4 to 3.7. The follower keeps its marks in a key of etcd, and every write is a
-/// transaction that compares this key. The stand-ins in etcd share one lease.
+/// Reads, follows and writes the keys of a running etcd 3.4 to 3.7 for a live migration. One key of
+/// etcd has the marks of [io.althing.cli.migrate.engine.History]. Every write is a transaction that
+/// checks this key, so it fails if etcd was restored or another process has taken the migration
+/// over. The copies of locks that are held in the cluster share one lease in etcd.
 final class EtcdSource implements MigrationSource {
     static final int RESPONSE_BYTES_MAX = 256 << 20;
 

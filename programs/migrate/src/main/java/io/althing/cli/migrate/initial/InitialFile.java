@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
 
-/// A file of initial data, and the reader that it is for.
+/// A file of initial data, and its format, which decides how the file is parsed.
 public record InitialFile(Path path, Format format) {
     private static final int HEAD_BYTES = 4 << 10;
     private static final int TEXT_BYTES_MAX = 4 << 20;

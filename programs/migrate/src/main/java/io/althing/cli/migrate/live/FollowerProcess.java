@@ -15,7 +15,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/// The real surroundings of a follower.
+/// The [FollowerHost] of a migration that runs in `ctl`. It uses the real clocks, threads, terminal
+/// and disk.
 record FollowerProcess(CommonOptions options, Migration migration) implements FollowerHost {
     @Override
     public long nanos() {

@@ -27,7 +27,9 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Checks and compares the two sides of a migration of items.
+/// Connects the commands of a live migration to a [MigrationSource], which has keys, znodes or
+/// configuration. It checks whether the migration can begin, creates the object that copies the
+/// items, and compares the source with the cluster.
 final class ItemLink implements SourceKind.Link {
     private static final int DIFFERENCES_MAX = 200_000;
 

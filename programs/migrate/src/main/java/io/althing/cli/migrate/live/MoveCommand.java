@@ -15,8 +15,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/// The commands `migrate switch` and `migrate rollback`. They only ask the follower, because it has
-/// the source's credentials and the open feeds.
+/// The commands `migrate switch` and `migrate rollback`. They store a request in the migration's
+/// record, and wait for the result. The running `migrate follow` does the work, because only that
+/// process has the old system's credentials, and knows which changes are not copied yet.
 final class MoveCommand extends ClusterCommand {
     private static final Duration POLL = Duration.ofMillis(25);
     private static final Duration POLL_WHILE_DELAYED = Duration.ofMillis(200);

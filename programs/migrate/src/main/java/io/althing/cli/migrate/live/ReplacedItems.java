@@ -28,9 +28,12 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 
-/// The command `migrate recover`, and the files from which it reads. A follower appends an item to
-/// such a file before it replaces that item because of a comparison. Each record is a
-/// `ReadMigrationItemsRequest` with the kind and the prefix, followed by a
+/// The command `migrate recover`, which lists the items that a migration has overwritten or
+/// deleted, or writes them into the cluster again. This class also writes the files from which the
+/// command reads. When a comparison finds that an item differs, the migration appends the old item
+/// to such a file before it replaces the item.
+///
+/// Each record is a `ReadMigrationItemsRequest` with the kind and the prefix, followed by a
 /// `ReadMigrationItemsResponse` with the items, each after its length.
 final class ReplacedItems extends ClusterCommand {
     private static final DateTimeFormatter MINUTE =

@@ -5,7 +5,9 @@ import io.althing.cli.migrate.engine.MigrationSource;
 import io.althing.client.Althing;
 import java.io.IOException;
 
-/// A kind of source whose items are copied, such as keys.
+/// The base class of the [SourceKind]s that copy stored items, such as etcd's keys or Nacos'
+/// configuration. A subclass opens a [MigrationSource] for its system. The kinds that copy
+/// registrations of services do not extend it.
 public abstract class SourceSystem extends SourceKind {
     /// Where a migration copies from.
     ///

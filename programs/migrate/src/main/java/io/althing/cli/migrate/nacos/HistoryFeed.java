@@ -17,8 +17,9 @@ import java.util.stream.Stream;
 /// Collects the changes of Nacos from its history. Nacos adds a row to it in the transaction of
 /// each publication and each deletion. Tenants have no history, so the feed compares them all.
 ///
-/// A position has the id of a row of the history, and a hash of the tenants and of the database's
-/// server. If that hash has changed, the feed cannot continue from the position.
+/// The feed's *position* is the number from which a restarted migration continues. It combines the
+/// id of a row of the history with a hash of the tenants and of the database's server. If that hash
+/// has changed, the feed cannot continue from the position.
 final class HistoryFeed implements NameFeed {
     private static final IdTail.Query HISTORY =
             new IdTail.Query("his_config_info", "nid", "", "tenant_id, group_id, data_id");

@@ -18,9 +18,11 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A namespace of the cluster as Nacos would store it. Two sides are equal if these records are.
+/// A configuration file with its gray releases, as Nacos stores it. Althing stores the same data as
+/// a namespace. A migration converts the data of both systems into this form, and compares the
+/// records.
 ///
-/// @param main null if only the clients of gray releases get a file
+/// @param main the content for ordinary clients; null if the file has only gray releases
 /// @param grays the gray releases by their names in Nacos: `beta`, or `tag_` and a tag
 /// @param obstacle why Nacos cannot hold the namespace; empty if it can
 record NacosFile(@Nullable Content main, SortedMap<String, Gray> grays, String obstacle) {

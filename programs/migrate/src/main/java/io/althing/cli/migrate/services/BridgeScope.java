@@ -11,7 +11,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.UUID;
 
-/// What one migration of services copies, and how it marks its copies.
+/// The settings of one live migration of services. Such a migration registers a *copy* of each
+/// instance of one registry in the other registry, so that callers on both sides find all
+/// instances. It renews the copies regularly, and marks them with metadata.
 ///
 /// @param mark the value of [#MARK] in the copies of this migration
 /// @param prefix the beginning of the names of the services that are copied

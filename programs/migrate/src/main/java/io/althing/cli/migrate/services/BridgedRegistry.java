@@ -6,11 +6,12 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// One side of a migration of services: the source or the cluster.
+/// One of the two registries in a live migration of services: the old system or the cluster. The
+/// migration registers a *copy* of each instance of the other registry in it.
 ///
-/// Each copy has the mark of its [BridgeScope], so that no follower copies it again. A copy that
-/// is not renewed for [BridgeScope#keep] must expire. Several threads may write different copies
-/// at the same time, but not during a [#read].
+/// Each copy has the mark of its [BridgeScope] in its metadata, so that it is never copied back. A
+/// copy that is not renewed for [BridgeScope#keep] must expire. Several threads may write different
+/// copies at the same time, but not during a [#read].
 public interface BridgedRegistry extends AutoCloseable {
 
     /// Announces the services of the other side, for a registry that cannot list all of its own.

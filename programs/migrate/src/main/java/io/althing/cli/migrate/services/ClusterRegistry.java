@@ -30,8 +30,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The cluster's registry, as the clients of the source's protocol see it.
 ///
-/// All copies have one lease. A copy has an id that no application uses, so the follower can never
-/// overwrite or remove an instance that an application has just registered at the same address.
+/// The copies of the old registry's instances all have one lease. A copy has an id that no
+/// application uses. So the migration can never overwrite or remove an instance that an application
+/// has just registered at the same address.
 final class ClusterRegistry implements BridgedRegistry {
     private final Althing althing;
     private final RegistryCalls calls;

@@ -37,12 +37,14 @@ import org.jspecify.annotations.Nullable;
 
 /// The catalog of a running Consul.
 ///
-/// Consul's servers let nothing in the catalog expire; only agents run timers. So the copies are
-/// services of one agent. Each copy has two TTL checks. One expires without the follower, and later
-/// removes the copy. The other shows the health of the original.
+/// Consul's servers let nothing in the catalog expire; only agents run timers. So the copies of the
+/// cluster's instances are registered as services of one agent. Each copy has two TTL checks. The
+/// first fails if the migration stops renewing it, and Consul later removes the copy. The second
+/// shows the health of the original.
 ///
 /// A blocking query for each service would need a connection for each service. Instead, each read
-/// asks for the indexes of all services and all checks, and reads only what they may have changed.
+/// requests Consul's two indexes for all services and for all checks. By comparing them with the
+/// last read, it decides which services it must read again.
 final class ConsulRegistry implements BridgedRegistry {
     /// A changed address of a node changes neither index.
     private static final Duration REFRESH = Duration.ofSeconds(30);

@@ -27,11 +27,12 @@ import org.jspecify.annotations.Nullable;
 
 /// The naming service of a running Nacos.
 ///
-/// Ephemeral copies live by heartbeats over HTTP. Over gRPC they would end with the follower's
-/// connection, so a restart of the follower would remove them all.
+/// The migration registers copies of the cluster's instances in Nacos, and keeps the ephemeral ones
+/// alive with heartbeats over HTTP. Over gRPC they would end with the connection, so a restart of
+/// the migration's process would remove them all.
 ///
 /// A service in Nacos is either ephemeral or persistent, so some copies must be persistent. Nacos
-/// checks their health itself, and so overwrites the health that the follower has set. Such a copy
+/// checks their health itself, and so overwrites the health that the migration has set. Such a copy
 /// is therefore disabled while its original is unhealthy.
 final class NacosRegistry implements BridgedRegistry {
     private static final String EPHEMERAL = "ephemeral";

@@ -6,9 +6,10 @@ import io.althing.api.v1.MigrationItem;
 import java.util.List;
 import java.util.Map;
 
-/// An instance of a service, as one registry lists it.
+/// An entry in one of the two registries of a migration. It is either an instance that an
+/// application has registered there, or the migration's copy of an instance of the other registry.
 ///
-/// @param copyId the id of this copy, or the id that a copy of this instance gets
+/// @param copyId for a copy, its id; for an application's instance, the id that its copy gets
 /// @param location what the registry needs to find the instance again, such as its node
 public record Registration(Endpoint endpoint, Description description, Role role, String copyId, String location) {
     /// Where callers reach an instance. Registrations with equal endpoints are the same instance.

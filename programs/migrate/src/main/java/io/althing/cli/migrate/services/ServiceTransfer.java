@@ -26,16 +26,19 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The [Transfer] of instances. Each round reads both registries, and gives the copies in each of
-/// them to a [Pass].
+/// The [Transfer] for the instances of services. Each round reads both registries. A [Pass] then
+/// adds, renews and removes copies, so that each registry has a copy of every instance of the
+/// other.
 ///
-/// A registry cannot keep a mark of its history, and a stop would let all copies expire. Instead,
-/// the follower assumes after its start and after each failure that a registry may have come back
-/// empty or older. It *holds* the copies that then lack their originals: they stay until the
-/// applications have had time to register again, and no switch succeeds meanwhile.
+/// Other migrations stop when they detect that a side has lost data. A registry cannot store the
+/// mark that this needs, and stopping would let all copies expire. So after its start and after
+/// each failure, this class assumes that a registry may have come back empty or older. It *holds*
+/// the copies that then lack their originals: they stay until the applications have had time to
+/// register again, and no switch succeeds meanwhile.
 ///
-/// The registries cannot check a fence. So a follower that has been replaced may write until its
-/// next report, which is due within a second. Its successor corrects these writes.
+/// The registries cannot reject the writes of a process from which another has taken the migration
+/// over. The old process notices that within a second, when it next reports to the cluster. The new
+/// process corrects whatever the old one has written until then.
 public final class ServiceTransfer implements Transfer {
     /// Limits the writes of one round to a registry, so that renewals never wait long.
     static final int WRITES_MAX = 1_000;

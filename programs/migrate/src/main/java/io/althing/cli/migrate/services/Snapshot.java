@@ -22,7 +22,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What both registries had when they were read, and which copies follow from that.
+/// The instances that both registries had when they were read. From them, it computes which
+/// instances must be copied to the other registry, and which copies must be removed.
 record Snapshot(List<Registration> source, List<Registration> cluster) {
     /// Nacos lists an address twice if two connections have registered it. The choice between them
     /// must not depend on the order of the list.

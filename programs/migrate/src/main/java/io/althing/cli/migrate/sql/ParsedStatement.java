@@ -12,10 +12,11 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A statement with its syntax tree from Druid.
+/// An SQL statement with its syntax tree from the parser of the library Druid.
 ///
-/// Druid gets each literal and variable as a string with a number, which [#literal] resolves. So
-/// the result does not depend on Druid's escapes, and its errors cannot quote a password.
+/// Before parsing, each literal and variable is replaced by a numbered placeholder, which
+/// [#literal] resolves. So the result does not depend on how Druid treats escapes, and Druid's
+/// errors cannot quote a password.
 final class ParsedStatement {
     private static final int DEPTH_MAX = 50;
     private static final Pattern LINE = Pattern.compile("line (\\d{1,9})");

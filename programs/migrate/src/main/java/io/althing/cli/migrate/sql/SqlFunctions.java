@@ -8,7 +8,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// The functions of SQL with which scripts compute the texts of files.
+/// Evaluates the few SQL functions, such as `CONCAT` and `REPLACE`, with which the SQL dumps of
+/// Nacos and Apollo can compute the texts of configuration files.
 final class SqlFunctions {
     private static final long LENGTH_MAX = 16 << 20;
 

@@ -15,9 +15,10 @@ import org.apache.zookeeper.WatchedEvent;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooKeeper;
 
-/// The changes of a subtree, from a persistent recursive watch. The client sets such a watch again
-/// after a reconnect, but the server does not send the events in between. So any loss of the
-/// connection ends the feed, and a switch that is under way is given up.
+/// The changes of a subtree of ZooKeeper, from a persistent recursive watch. The client sets such a
+/// watch again after a reconnect, but the server does not send the events in between. So any loss
+/// of the connection ends the feed. If the clients are just being switched to the cluster, that
+/// attempt is given up.
 final class TreeFeed implements NameFeed, Watcher {
     private final Ensemble ensemble;
     private final ZooKeeper client;

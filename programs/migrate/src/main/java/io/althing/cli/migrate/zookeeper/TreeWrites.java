@@ -23,12 +23,14 @@ import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.data.Stat;
 
-/// Writes nodes back to ZooKeeper. Each transaction checks the version of the node with the marks,
-/// which is the fence.
+/// Copies znodes from the cluster back to ZooKeeper, after the clients have switched. Each
+/// transaction checks the version of the migration's own znode, which has the marks of
+/// [io.althing.cli.migrate.engine.History]. So it fails if another process has taken the migration
+/// over.
 ///
-/// A client cannot set a zxid, a version or a sequence number. It can only raise them step by step,
-/// with writes that change nothing else. This class does that, so that they do not go back after a
-/// rollback.
+/// ZooKeeper's API cannot set a zxid, a version or a sequence number. Each of them only grows by
+/// one with a write. So this class repeats writes that change nothing else, and clients do not see
+/// these numbers go back after a rollback.
 final class TreeWrites {
     private static final int NODES_MAX = 100;
 

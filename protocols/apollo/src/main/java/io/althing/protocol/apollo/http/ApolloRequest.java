@@ -80,7 +80,6 @@ public record ApolloRequest(
             requireNoNullInLists(tree);
             return tree.isNull() ? null : JsonRecords.parse(JsonText.ofLimited(json), type);
         } catch (InvalidJsonException e) {
-            // Keep only the reason. Gson adds the name of an exception and a line with a link to its documentation.
             throw invalid("not the expected JSON: " + e.getMessage());
         }
     }

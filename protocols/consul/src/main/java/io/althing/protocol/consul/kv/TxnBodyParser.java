@@ -153,10 +153,10 @@ final class TxnBodyParser {
     private static long number(JsonFields fields, String name) {
         JsonNode value = fields.value(name);
         try {
-            // Gson rejects huge exponents here, which would otherwise make the plain string very long.
             if (value == null) {
                 return 0;
             }
+            // The parser has rejected huge exponents, which would make the plain string very long.
             return Long.parseUnsignedLong(
                     value.isNumber() ? value.decimalValue().toPlainString() : value.asText());
         } catch (RuntimeException _) {
