@@ -1,10 +1,8 @@
 package io.althing.platform;
 
 import io.althing.node.Member;
-import io.althing.platform.activity.ActivityInterceptor;
-import io.althing.platform.activity.HotKeys;
+import io.althing.platform.activity.ActivityRecord;
 import io.althing.platform.activity.RevisionTimes;
-import io.althing.platform.activity.SlowRequests;
 import io.althing.platform.authentication.AccessInterceptor;
 import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.authentication.ClientAuthentication;
@@ -20,6 +18,7 @@ import io.althing.platform.concurrent.Background;
 import io.althing.platform.controller.MemberControllers;
 import io.althing.platform.grpc.AvoidHintInterceptor;
 import io.althing.platform.grpc.CatchUpInterceptor;
+import io.althing.platform.grpc.DescribingInterceptor;
 import io.althing.platform.grpc.DiagnosisBypass;
 import io.althing.platform.grpc.ErrorInterceptor;
 import io.althing.platform.grpc.GrpcMethodPolicy;
@@ -40,6 +39,7 @@ import io.althing.platform.scope.ScopedThreads;
 import io.althing.platform.state.TypedStateMachine;
 import io.althing.platform.usage.LoginAudit;
 import io.althing.platform.usage.RefusalAudit;
+import io.althing.platform.usage.UsageInterceptor;
 import io.althing.platform.usage.UserMeters;
 import io.althing.platform.waiting.CallbackExecutor;
 import io.althing.platform.waiting.ClientGate;
@@ -89,11 +89,10 @@ public final class ProtocolContext implements AutoCloseable {
     private final DiagnosisLogins diagnosisLogins;
     private final PasswordHasher passwordHasher;
     private final Map<String, ClientAuthentication> authentications;
-    private final SlowRequests slowRequests;
+    private final ActivityRecord activity;
     private final UserMeters userMeters;
     private final LoginAudit loginAudit;
     private final UncheckedPasswords uncheckedPasswords;
-    private final HotKeys hotKeys;
     private final RevisionTimes revisionTimes;
     private final CompletableFuture<Void> modulesReady;
     private final ClientGate clientGate;
@@ -108,14 +107,13 @@ public final class ProtocolContext implements AutoCloseable {
         this.member = member;
         this.options = options;
         this.authentications = new ConcurrentSkipListMap<>();
-        this.hotKeys = new HotKeys(System.nanoTime());
         this.revisionTimes = new RevisionTimes();
         this.blockingExecutor = ScopedThreads.virtual("blocking task");
         this.shared = new HashMap<>();
         responseMemory().limit(options.allResponsesBytes(), options.oneResponseBytes());
         options.warnIfLimited(responseMemory().bytesMax());
         chargeStore(member);
-        this.slowRequests = new SlowRequests(options.slowAfter().toNanos());
+        this.activity = newActivityRecord(member, options);
         this.watchExecutor = ScopedThreads.fixed("watch", WATCH_THREADS, new LinkedBlockingQueue<>(), threads("watch"));
         this.tokenProvider = options.jwt() == null
                 ? new HmacTokenProvider(member::tokenTime, options.tokenLife())
@@ -144,6 +142,8 @@ public final class ProtocolContext implements AutoCloseable {
                 account -> member.store().account(account),
                 member.metrics().refusedPutsByUser,
                 System::nanoTime);
+        userMeters.reportTo(activity);
+        Background.scheduleWithFixedDelay(timers, activity::updateShares, 1, 1, TimeUnit.SECONDS);
         userMeters.auditWith(RefusalAudit.of(member));
         this.loginAudit = new LoginAudit(() -> member.store().auth(), System::nanoTime, RefusalAudit.writerOf(member));
         long sampleMillis = UserMeters.SAMPLE_PERIOD.toMillis();
@@ -170,11 +170,10 @@ public final class ProtocolContext implements AutoCloseable {
         this.diagnosisLogins = whole.diagnosisLogins;
         this.passwordHasher = whole.passwordHasher;
         this.authentications = whole.authentications;
-        this.slowRequests = whole.slowRequests;
+        this.activity = whole.activity;
         this.userMeters = whole.userMeters;
         this.loginAudit = whole.loginAudit;
         this.uncheckedPasswords = whole.uncheckedPasswords;
-        this.hotKeys = whole.hotKeys;
         this.revisionTimes = whole.revisionTimes;
         this.clientGate = whole.clientGate;
         this.modulesReady = whole.modulesReady;
@@ -189,6 +188,19 @@ public final class ProtocolContext implements AutoCloseable {
     /// Returns a view of this context whose writes appear in the history under a protocol's name.
     public ProtocolContext forProtocol(String protocol) {
         return new ProtocolContext(this, protocol);
+    }
+
+    private static ActivityRecord newActivityRecord(Member member, ProtocolOptions options) {
+        MemoryPool pool = member.memory(HeapShare.ACTIVITY);
+        // A full record is normal. The rest of the pool is for the copies that the views need.
+        var record = new ActivityRecord(
+                () -> member.store().auth(),
+                pool.bytesMax() / 8 * 5,
+                options.slowAfter(),
+                InstantSource.system(),
+                System::nanoTime);
+        pool.measure(record::bytes);
+        return record;
     }
 
     /// Counts the memory of the store in the member's pools.
@@ -396,16 +408,13 @@ public final class ProtocolContext implements AutoCloseable {
         return userMeters;
     }
 
-    public SlowRequests slowRequests() {
-        return slowRequests;
+    /// Returns this member's record of who uses what.
+    public ActivityRecord activity() {
+        return activity;
     }
 
     public RevisionTimes revisionTimes() {
         return revisionTimes;
-    }
-
-    public HotKeys hotKeys() {
-        return hotKeys;
     }
 
     /// Returns a future that completes when the cluster accepts requests to state machine modules,
@@ -429,14 +438,14 @@ public final class ProtocolContext implements AutoCloseable {
     /// 2. fail a call that requires a leader if there is none;
     /// 3. refuse the calls that a learner may not serve;
     /// 4. authenticate the caller;
-    /// 5. record slow requests and hot keys;
+    /// 5. report the names of the request, for the views of who uses what;
     /// 6. check the access that the method declares;
     /// 7. end streams and waiting calls if the cluster has retired as the primary.
     ///
     /// @param protocol the protocol's name, as for [#authentication]
     public List<ServerServiceDefinition> intercept(
             String protocol, List<ServerServiceDefinition> services, GrpcMethodPolicy policy) {
-        var activity = new ActivityInterceptor(policy, slowRequests, hotKeys, InstantSource.system());
+        var describing = new DescribingInterceptor(policy, UsageInterceptor::currentActivity);
         var access = new AccessInterceptor(policy, member, revocations());
         var authentication =
                 new AuthenticationInterceptor(policy, member, authentication(protocol), member.majorityClock());
@@ -451,7 +460,7 @@ public final class ProtocolContext implements AutoCloseable {
                         new WriteSourceInterceptor(),
                         new RetirementInterceptor(policy, member, revocations()::onChange),
                         access,
-                        activity,
+                        describing,
                         authentication,
                         learner,
                         leaderRequired,

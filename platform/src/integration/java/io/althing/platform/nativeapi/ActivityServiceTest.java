@@ -76,15 +76,14 @@ class ActivityServiceTest {
 
     @Test
     void aFrequentlyReadKeyIsHot() {
-        for (int i = 0; i < 4_000; i++) {
+        for (int i = 0; i < 400; i++) {
             fixture.get(i % 2 == 0 ? "hot" : "cold/" + i);
         }
         LookActivityResponse response = look();
         HotKey first = response.getHot(0);
         assertThat(first.getKey().toStringUtf8()).isEqualTo("hot");
-        // 62 samples are expected, give or take eight; this is far outside.
-        assertThat(first.getRequests()).isBetween(600L, 3_800L);
+        assertThat(first.getRequests()).isEqualTo(200);
         assertThat(first.getWritesPercent()).isZero();
-        assertThat(response.getCounted()).isBetween(1_600L, 7_000L);
+        assertThat(response.getCounted()).isEqualTo(400);
     }
 }

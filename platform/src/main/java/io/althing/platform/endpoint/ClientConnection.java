@@ -1,5 +1,6 @@
 package io.althing.platform.endpoint;
 
+import io.althing.platform.activity.ClientActivity;
 import io.althing.platform.usage.ClientMeter;
 
 /// Describes the client at the other end of a connection.
@@ -15,6 +16,11 @@ public record ClientConnection(String address, CertificateUser certificateUser, 
     /// Returns a copy with a separate meter for one request on this connection.
     public ClientConnection request() {
         return new ClientConnection(address, certificateUser, meter.request());
+    }
+
+    /// Returns the object with which a protocol reports who uses this connection, and for what.
+    public ClientActivity activity() {
+        return meter.activity();
     }
 
     /// Reports a request that was refused for a missing permission; see [ClientMeter#refused].

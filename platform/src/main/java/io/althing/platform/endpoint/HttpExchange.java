@@ -1,5 +1,6 @@
 package io.althing.platform.endpoint;
 
+import io.althing.platform.activity.RequestActivity;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
@@ -20,6 +21,12 @@ public interface HttpExchange {
     FullHttpRequest request();
 
     ClientConnection client();
+
+    /// Returns the object with which the handler reports the names of this request. The server
+    /// reports the duration and the status.
+    default RequestActivity activity() {
+        return RequestActivity.NONE;
+    }
 
     /// Returns how the client has reached this member.
     default ClientRoute route() {

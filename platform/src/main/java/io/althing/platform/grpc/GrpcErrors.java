@@ -1,9 +1,11 @@
 package io.althing.platform.grpc;
 
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.error.RequestException;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.util.Objects;
 
 /// Translates a [RequestException] into the status and the trailers of a gRPC call.
 public final class GrpcErrors {
@@ -22,6 +24,11 @@ public final class GrpcErrors {
     /// Returns the number of an error's status code, for an error that is sent inside a response.
     public static int code(RequestException error) {
         return status(error).getCode().value();
+    }
+
+    /// Returns whether a status is the error for a call without a login.
+    public static boolean isMissingLogin(Status status) {
+        return Objects.equals(status.getDescription(), RequestErrors.emptyUser().getMessage());
     }
 
     static Metadata trailers(RequestException error) {

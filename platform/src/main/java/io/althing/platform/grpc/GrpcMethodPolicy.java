@@ -1,9 +1,8 @@
 package io.althing.platform.grpc;
 
-import com.google.protobuf.ByteString;
+import io.althing.platform.activity.RequestActivity;
 import io.althing.platform.permission.RouteAccess;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /// Tells the shared gRPC interceptors how to treat each method of a protocol. By default a method
 /// needs the role root, and is served only by a voting member that has caught up. A protocol
@@ -98,15 +97,7 @@ public interface GrpcMethodPolicy {
         return false;
     }
 
-    /// Returns the key of a request, for the lists of hot keys and slow requests. Returns null if
-    /// the request has no key.
-    default @Nullable RequestKey keyOf(Object request) {
-        return null;
-    }
-
-    /// The key that a request accesses.
-    ///
-    /// @param key the key, or the first key of a range
-    /// @param isPrefix whether the request accesses more keys than this one
-    record RequestKey(ByteString key, boolean isPrefix, boolean isWrite) {}
+    /// Reports the names that a request reads or writes, for the views of who uses what. It is
+    /// called before the permission is checked, and not for a stream of requests.
+    default void describe(String method, Object request, RequestActivity activity) {}
 }

@@ -3,6 +3,8 @@ package io.althing.platform.usage;
 import static io.althing.store.data.Limit.Unit.MILLISECONDS;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.althing.platform.activity.ClientActivity;
+import io.althing.platform.activity.RequestActivity;
 import io.althing.platform.scope.WorkScope;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.UserLimit;
@@ -48,6 +50,8 @@ public final class ClientMeter implements AutoCloseable {
     private final @Nullable UserMeters all;
     private final ClientMeter connection;
     private final boolean isStream;
+    private final ClientActivity activity;
+    private volatile RequestActivity request = RequestActivity.NONE;
 
     /// For the meter of a connection: the users towards whose limit of connections it counts.
     @GuardedBy("this")
@@ -80,6 +84,20 @@ public final class ClientMeter implements AutoCloseable {
         this.all = all;
         this.connection = connection == null ? this : connection;
         this.isStream = isStream;
+        this.activity =
+                connection != null ? connection.activity : all == null ? ClientActivity.NONE : all.newActivity();
+    }
+
+    /// Returns the object with which a protocol reports who uses this connection, and for what.
+    public ClientActivity activity() {
+        return activity;
+    }
+
+    /// Lets [#admit] name the user of a request. Call this only on the meter of that request.
+    public void identifies(RequestActivity reported) {
+        if (all != null) {
+            request = reported;
+        }
     }
 
     /// Creates the meter for one request on this connection.
@@ -104,7 +122,7 @@ public final class ClientMeter implements AutoCloseable {
     }
 
     /// Charges a request to its caller. The meter of a single request charges only at the first
-    /// call. The caller also becomes the user of the current [WorkScope].
+    /// call. The caller also becomes the user of the current [WorkScope] and of [#activity].
     ///
     /// @throws RequestException `RESOURCE_EXHAUSTED` if a limit refuses the request; the message
     ///     names the limit
@@ -112,6 +130,10 @@ public final class ClientMeter implements AutoCloseable {
         WorkScope.identify(caller);
         if (all != null) {
             lastCaller = caller;
+            activity.user(caller);
+            if (!request.equals(RequestActivity.NONE)) {
+                request.user(caller);
+            }
         }
         UserMeter found = all == null || user != null && !isStream ? null : all.of(caller);
         if (found != null) {
@@ -284,7 +306,14 @@ public final class ClientMeter implements AutoCloseable {
     /// Records that the connection has closed, so that it no longer counts towards its users'
     /// limits.
     @Override
-    public synchronized void close() {
+    public void close() {
+        if (connection.equals(this)) {
+            activity.close();
+        }
+        release();
+    }
+
+    private synchronized void release() {
         isClosed = true;
         users.forEach(each -> each.connections.decrementAndGet());
         users = List.of();

@@ -1,5 +1,6 @@
 package io.althing.platform.usage;
 
+import io.althing.platform.activity.RequestActivity;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestErrors;
 import io.grpc.Attributes;
@@ -25,7 +26,14 @@ import org.jspecify.annotations.Nullable;
 
 /// Gives each gRPC call a [ClientMeter], counts the call's bytes, and slows the call down if its
 /// user exceeds a limit. The server installs it in front of all services of all protocols.
-public record UsageInterceptor(UserMeters meters, ScheduledExecutorService timers) implements ServerInterceptor {
+///
+/// It also begins and ends the [RequestActivity] of each call, so that no protocol can forget to.
+///
+/// @param protocol the name of the protocol to which the services belong
+public record UsageInterceptor(String protocol, UserMeters meters, ScheduledExecutorService timers)
+        implements ServerInterceptor {
+    private static final Context.Key<RequestActivity> ACTIVITY =
+            Context.keyWithDefault("althing-activity", RequestActivity.NONE);
     private static final Context.Key<ServerCall<?, ?>> CALL = Context.key("althing-call");
 
     private static final Context.Key<ClientMeter> METER = Context.keyWithDefault("althing-meter", ClientMeter.NONE);
@@ -38,6 +46,12 @@ public record UsageInterceptor(UserMeters meters, ScheduledExecutorService timer
     /// Returns the meter of the call that the current thread handles.
     public static ClientMeter currentMeter() {
         return METER.get();
+    }
+
+    /// Returns the activity of the call that the current thread handles. Call this directly in the
+    /// handler, not in a later callback.
+    public static RequestActivity currentActivity() {
+        return ACTIVITY.get();
     }
 
     /// Returns a transport filter that gives each connection of a gRPC server its own meter.
@@ -92,18 +106,21 @@ public record UsageInterceptor(UserMeters meters, ScheduledExecutorService timer
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        if (!meters.auth.get().isEnabled()) {
-            return next.startCall(call, headers);
-        }
         ClientMeter connection = call.getAttributes().get(CONNECTION);
         if (connection == null) {
             connection = meters.forwarded.getOrDefault(String.valueOf(headers.get(FORWARDED)), ClientMeter.NONE);
         }
+        var reported = new ReportedCall<>(call, headers, protocol, connection.activity());
+        Context context = Context.current().withValue(ACTIVITY, reported.activity);
+        if (!meters.auth.get().isEnabled()) {
+            return reported.listener(Contexts.interceptCall(context, reported, headers, next));
+        }
         boolean isStream = !call.getMethodDescriptor().getType().clientSendsOneMessage();
         var meter = new ClientMeter(meters, connection, isStream);
-        var metered = new MeteredCall<>(call, meter, timers);
-        return metered.listener(
-                Contexts.interceptCall(Context.current().withValues(METER, meter, CALL, call), metered, headers, next));
+        meter.identifies(reported.activity);
+        var metered = new MeteredCall<>(reported, meter, timers);
+        return reported.listener(metered.listener(
+                Contexts.interceptCall(context.withValues(METER, meter, CALL, call), metered, headers, next)));
     }
 
     /// Returns a listener for the failure of the current call, which reports a missing permission

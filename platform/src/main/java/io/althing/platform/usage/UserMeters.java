@@ -1,5 +1,7 @@
 package io.althing.platform.usage;
 
+import io.althing.platform.activity.ActivityRecord;
+import io.althing.platform.activity.ClientActivity;
 import io.althing.store.account.AccountEntry;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
@@ -42,6 +44,8 @@ public final class UserMeters {
 
     volatile @Nullable RefusalAudit refusals;
 
+    private volatile @Nullable ActivityRecord activity;
+
     private final LongSupplier nanoTime;
     private final Map<String, UserMeter> users = new ConcurrentHashMap<>();
 
@@ -61,6 +65,15 @@ public final class UserMeters {
     /// Sets the receiver of the refusals that [ClientMeter#refused] reports.
     public void auditWith(RefusalAudit audit) {
         refusals = audit;
+    }
+
+    /// Sets the record to which the meters of later connections report.
+    public void reportTo(ActivityRecord record) {
+        activity = record;
+    }
+
+    ClientActivity newActivity() {
+        return activity instanceof ActivityRecord record ? record.connect("", "") : ClientActivity.NONE;
     }
 
     long nanoTime() {

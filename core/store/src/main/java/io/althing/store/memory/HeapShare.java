@@ -49,6 +49,11 @@ public enum HeapShare {
     /// Messages and large values that the leader holds back.
     BULK(LOG, 2),
 
+    /// What a member records about its clients.
+    RECORDS(null, 1.5),
+    /// The record of who uses what.
+    ACTIVITY(RECORDS, 1.5),
+
     /// Network buffers. They are not in the heap but in direct memory, whose limit is the size of
     /// the heap.
     DIRECT(null, 62.5),

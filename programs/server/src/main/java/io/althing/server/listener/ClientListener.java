@@ -286,7 +286,7 @@ public final class ClientListener implements AutoCloseable {
                         NettyChannels.resolve(url.address()),
                         url.isEncrypted(),
                         endpoint.detectsTls() ? optionalTls : null,
-                        protocols.metered(endpoint.services()),
+                        protocols.metered(protocol.name(), endpoint.services()),
                         endpoint.connections(),
                         () -> true,
                         null));

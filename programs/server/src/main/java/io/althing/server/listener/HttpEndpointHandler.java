@@ -76,6 +76,7 @@ final class HttpEndpointHandler extends SimpleChannelInboundHandler<FullHttpRequ
         var current = NettyChannels.remoteAddress(context.channel()) instanceof InetSocketAddress remote
                 ? new ClientConnection(remote.getAddress().getHostAddress(), client.certificateUser(), client.meter())
                 : client;
+        RouteExchange.describeClient(current, counts.protocol(), request);
         open = new RouteExchange(context, request, current, workMemory);
         if (request.decoderResult().isSuccess()) {
             open.serve(handler);

@@ -117,6 +117,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         var found = services.router().find(isHead ? "GET" : request.method().name(), uri.rawPath());
         HttpRoute route = found instanceof HttpRouter.Found<HttpRoute> match ? match.route() : null;
         count(route == null ? path : route.path());
+        RouteExchange.describeClient(client(context), protocol == null ? "native" : protocol.protocol(), request);
         JsonGateway gateway = services.gateway();
         ConsoleHandler console = services.console();
         if (!request.decoderResult().isSuccess()) {

@@ -215,20 +215,26 @@ final class ProtocolListener {
                             accepted.add(channel);
                             ClientMeter meter = protocols.context().userMeters().connect();
                             protocols.traffic().connect(channel, meter).uses(counts);
-                            begin(channel, url, endpoint, meter, running.protocol());
+                            begin(channel, url, endpoint, meter, running);
                         }))
                         .bind(address));
     }
 
-    private void begin(Channel channel, ListenUrl url, TcpPort endpoint, ClientMeter meter, Protocol protocol) {
+    private void begin(Channel channel, ListenUrl url, TcpPort endpoint, ClientMeter meter, RunningProtocol running) {
         channel.closeFuture().addListener(_ -> meter.close());
         FlowControl.identify(channel, meter);
         Function<Boolean, ConnectionStart> starts = isEncrypted -> {
             var start = new ConnectionStart(
-                    client -> endpoint.handlers().apply(channel, client), isEncrypted, isCertificateLogin, meter);
+                    client -> {
+                        client.activity().arrivesBy(running.name(), client.address());
+                        return endpoint.handlers().apply(channel, client);
+                    },
+                    isEncrypted,
+                    isCertificateLogin,
+                    meter);
             if (isEncrypted) {
                 channel.closeFuture().addListener(_ -> start.isStarted.complete(false));
-                protocol.tlsHandshakeBegan(start.isStarted);
+                running.protocol().tlsHandshakeBegan(start.isStarted);
             }
             return start;
         };

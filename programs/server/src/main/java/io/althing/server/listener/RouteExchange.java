@@ -1,5 +1,7 @@
 package io.althing.server.listener;
 
+import io.althing.platform.activity.ClientId;
+import io.althing.platform.activity.RequestActivity;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.ClientRoute;
@@ -16,6 +18,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
@@ -45,6 +48,7 @@ final class RouteExchange implements HttpExchange, PendingResponse {
     private final ClientConnection client;
     private final String name;
     private final WorkScope scope;
+    private final RequestActivity activity;
     private final boolean isKept;
     private final boolean isHead;
     private final AtomicBoolean hasResponse = new AtomicBoolean();
@@ -57,6 +61,8 @@ final class RouteExchange implements HttpExchange, PendingResponse {
         this.client
                 .meter()
                 .transferred((long) request.uri().length() + request.content().readableBytes());
+        this.activity = client.activity().beginAnonymous(operationOf(request));
+        this.client.meter().identifies(activity);
         this.isKept = HttpUtil.isKeepAlive(request);
         this.isHead = request.method().equals(HttpMethod.HEAD);
         this.name = nameOf(request);
@@ -77,6 +83,42 @@ final class RouteExchange implements HttpExchange, PendingResponse {
         int query = request.uri().indexOf('?');
         return request.method() + " "
                 + (query < 0 ? request.uri() : request.uri().substring(0, query));
+    }
+
+    /// Returns the method and the first segment of the path. The rest can hold names and secrets.
+    private static String operationOf(HttpRequest request) {
+        String uri = request.uri();
+        int end = 1;
+        while (end < uri.length() && uri.charAt(end) != '/' && uri.charAt(end) != '?') {
+            end++;
+        }
+        return request.method() + " " + uri.substring(0, Math.min(end, uri.length()));
+    }
+
+    /// Reports who sends a request. Behind a proxy, each request of a connection can have another
+    /// client.
+    static void describeClient(ClientConnection client, String protocol, HttpRequest request) {
+        client.activity().arrivesBy(protocol, client.address());
+        client.activity()
+                .sentHeaders(
+                        null,
+                        request.headers().get(ClientId.APPLICATION_HEADER),
+                        request.headers().get(HttpHeaderNames.USER_AGENT));
+    }
+
+    @Override
+    public RequestActivity activity() {
+        return activity;
+    }
+
+    private void report(int status) {
+        if (status == ErrorKind.PERMISSION_DENIED.httpStatus() || status == ErrorKind.UNAUTHENTICATED.httpStatus()) {
+            activity.refuse(Integer.toString(status));
+        } else if (status >= ErrorKind.INVALID_ARGUMENT.httpStatus() && status != ErrorKind.NOT_FOUND.httpStatus()) {
+            activity.fail(Integer.toString(status));
+        } else {
+            activity.end();
+        }
     }
 
     /// Passes this exchange to its handler, in the request's scope.
@@ -112,6 +154,7 @@ final class RouteExchange implements HttpExchange, PendingResponse {
         if (response.status().code() == ErrorKind.PERMISSION_DENIED.httpStatus()) {
             client.refused(name);
         }
+        report(response.status().code());
         client.meter().transferred(response.content().readableBytes());
         long pauseNanos = client.meter().pauseNanos();
         try {
@@ -142,8 +185,10 @@ final class RouteExchange implements HttpExchange, PendingResponse {
     private HttpStream open(HttpResponse head, boolean mayUpgrade, String subprotocol) {
         hasResponse.set(true);
         scope.becomeStream();
+        activity.becomeStream();
         var stream = new StreamedResponse(context, client.meter(), request, head, mayUpgrade, subprotocol);
         Background.logFailure(stream.closed().thenRun(() -> {
+            activity.end();
             scope.clientLeft();
             scope.memory().release();
         }));
@@ -176,6 +221,7 @@ final class RouteExchange implements HttpExchange, PendingResponse {
     @Override
     public void cancel() {
         if (!hasResponse.getAndSet(true)) {
+            activity.end();
             scope.clientLeft();
             releaseAfterGrace();
             disconnected.run();

@@ -52,8 +52,9 @@ public final class RunningProtocols implements AutoCloseable {
     private RunningProtocols(ProtocolContext context, List<RunningProtocol> all) {
         this.context = context;
         this.all = all;
-        this.services = metered(
-                protocols().flatMap(protocol -> protocol.services().stream()).toList());
+        this.services = all.stream()
+                .flatMap(each -> metered(each.name(), each.protocol().services()).stream())
+                .toList();
         this.gateway = new JsonGateway(
                 services,
                 protocols().flatMap(protocol -> protocol.jsonRoutes().stream()).toList(),
@@ -130,8 +131,8 @@ public final class RunningProtocols implements AutoCloseable {
 
     /// Wraps gRPC services with the interceptors that handle errors and count each call towards its
     /// user's usage.
-    List<ServerServiceDefinition> metered(List<ServerServiceDefinition> plain) {
-        var usage = new UsageInterceptor(context.userMeters(), context.timers());
+    List<ServerServiceDefinition> metered(String protocol, List<ServerServiceDefinition> plain) {
+        var usage = new UsageInterceptor(protocol, context.userMeters(), context.timers());
         return plain.stream()
                 .map(service -> ServerInterceptors.intercept(service, new ErrorInterceptor(), usage))
                 .toList();

@@ -44,6 +44,10 @@ public final class ProtocolCounts {
         this.name = name;
     }
 
+    public String protocol() {
+        return name;
+    }
+
     /// Records a port on which the protocol listens.
     ///
     /// @param bound the bound address, which has the actual port number if the URL has port 0

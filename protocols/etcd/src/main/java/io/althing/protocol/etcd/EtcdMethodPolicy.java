@@ -1,22 +1,18 @@
 package io.althing.protocol.etcd;
 
-import com.google.protobuf.ByteString;
+import io.althing.platform.activity.RequestActivity;
 import io.althing.platform.grpc.GrpcMethodPolicy;
 import io.althing.platform.permission.RouteAccess;
+import io.althing.protocol.etcd.message.EtcdNames;
 import io.etcd.jetcd.api.AuthGrpc;
 import io.etcd.jetcd.api.ClusterGrpc;
-import io.etcd.jetcd.api.DeleteRangeRequest;
-import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RangeRequest;
-import io.etcd.jetcd.api.RequestOp;
-import io.etcd.jetcd.api.TxnRequest;
 import io.grpc.MethodDescriptor;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Declares which checks apply to each method of etcd's services and of gRPC's health service, such
 /// as the required access and auditing.
@@ -170,32 +166,7 @@ final class EtcdMethodPolicy implements GrpcMethodPolicy {
     }
 
     @Override
-    public @Nullable RequestKey keyOf(Object request) {
-        return switch (request) {
-            case RangeRequest range ->
-                new RequestKey(range.getKey(), !range.getRangeEnd().isEmpty(), false);
-            case PutRequest put -> new RequestKey(put.getKey(), false, true);
-            case DeleteRangeRequest delete ->
-                new RequestKey(delete.getKey(), !delete.getRangeEnd().isEmpty(), true);
-            case TxnRequest transaction -> keyOf(transaction);
-            default -> null;
-        };
-    }
-
-    /// Returns one key that represents a transaction: the first key that it puts on success, or
-    /// else the first key that it compares or reads.
-    private static RequestKey keyOf(TxnRequest transaction) {
-        for (RequestOp operation : transaction.getSuccessList()) {
-            if (operation.hasRequestPut()) {
-                return new RequestKey(operation.getRequestPut().getKey(), transaction.getSuccessCount() > 1, true);
-            }
-        }
-        if (transaction.getCompareCount() > 0) {
-            return new RequestKey(transaction.getCompare(0).getKey(), true, false);
-        }
-        boolean isRead =
-                transaction.getSuccessCount() > 0 && transaction.getSuccess(0).hasRequestRange();
-        ByteString key = isRead ? transaction.getSuccess(0).getRequestRange().getKey() : ByteString.EMPTY;
-        return new RequestKey(key, isRead, false);
+    public void describe(String method, Object request, RequestActivity activity) {
+        EtcdNames.describe(method, request, activity);
     }
 }

@@ -2,9 +2,15 @@ package io.althing.protocol.etcd;
 
 import io.althing.node.Member;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.activity.NameKind;
+import io.althing.platform.activity.OpenUse;
+import io.althing.platform.activity.ReportedName;
+import io.althing.platform.activity.RequestActivity;
+import io.althing.platform.activity.UseType;
 import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.error.RequestException;
+import io.althing.platform.usage.UsageInterceptor;
 import io.althing.platform.usage.WatchCounter;
 import io.althing.protocol.etcd.message.EtcdErrors;
 import io.althing.protocol.etcd.message.NewerFields;
@@ -86,6 +92,8 @@ final class StreamWatchers implements AutoCloseable {
 
         boolean isOpen = true;
 
+        OpenUse use = OpenUse.NONE;
+
         /// Whether this watch has sent no events in the current interval of progress notifications.
         boolean isIdle = true;
 
@@ -105,6 +113,7 @@ final class StreamWatchers implements AutoCloseable {
     /// error.
     private final @Nullable RequestException tokenError;
 
+    private final RequestActivity activity;
     private final MemoryLease memory;
     private final Member member;
     private final WatchCounter counter;
@@ -124,6 +133,7 @@ final class StreamWatchers implements AutoCloseable {
     StreamWatchers(ProtocolContext context, WatchResponses responses, long progressMillis, WatchOutput call) {
         this.caller = AuthenticationInterceptor.currentCaller();
         this.tokenError = AuthenticationInterceptor.tokenError();
+        this.activity = UsageInterceptor.currentActivity();
         this.member = context.member();
         this.memory = member.memory(HeapShare.WATCHES).open(caller);
         this.counter = context.userMeters().watchCounter();
@@ -155,6 +165,8 @@ final class StreamWatchers implements AutoCloseable {
         long requestedId = NewerFields.watchId(request);
         Watch watch = new Watch(requestedId == 0 ? freeId() : requestedId, request);
         watches.put(watch.id, watch);
+        var name = ReportedName.of(UseType.FOLLOW, NameKind.KEY, range);
+        watch.use = activity.open(name.type(), name.kind(), name.name(), name.isPrefix());
         Runnable onNewEvents = () -> queuePoll(watch);
         StoreWatcher watcher = member.watches()
                 .open(
@@ -404,6 +416,7 @@ final class StreamWatchers implements AutoCloseable {
         counter.remove();
         memory.release(watch.sizeBytes);
         watch.isOpen = false;
+        watch.use.close();
         if (watch.watcher != null) {
             watch.watcher.close();
         }

@@ -7,6 +7,8 @@ import io.althing.platform.SoloMember;
 import io.althing.platform.SoloServer;
 import io.althing.platform.TestOptions;
 import io.althing.platform.grpc.CoalescingBufferAllocator;
+import io.althing.platform.usage.UsageInterceptor;
+import io.althing.platform.usage.UserMeters;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.LeaseGrpc;
@@ -18,6 +20,7 @@ import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
+import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
@@ -63,8 +66,11 @@ public class GrpcFixture implements BeforeEachCallback, AfterEachCallback {
                 .withChildOption(ChannelOption.ALLOCATOR, CoalescingBufferAllocator.ALLOCATOR)
                 .addTransportFilter(CoalescingBufferAllocator.transportFilter())
                 .maxInboundMessageSize(MESSAGE_BYTES_MAX);
-        etcd.services().forEach(builder::addService);
-        moreServices(solo.context).forEach(builder::addService);
+        UserMeters meters = solo.context.userMeters();
+        builder.addTransportFilter(UsageInterceptor.connections(meters));
+        var usage = new UsageInterceptor("etcd", meters, solo.context.timers());
+        etcd.services().forEach(each -> builder.addService(ServerInterceptors.intercept(each, usage)));
+        moreServices(solo.context).forEach(each -> builder.addService(ServerInterceptors.intercept(each, usage)));
         try {
             server = builder.build().start();
         } catch (IOException e) {
