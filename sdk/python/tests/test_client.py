@@ -161,7 +161,10 @@ class BlockingTest(unittest.TestCase):
         for _ in range(orders):
             self.client.publish("pair", "")
         self.client.process("pair", "test", handle, concurrency=8)
-        until(lambda: self.client.get("pair") == b"%d" % orders)
+        # The time limit is for a stall, and not for the speed of the machine.
+        for count in range(10, orders + 1, 10):
+            until(lambda: int(self.client.get("pair") or 0) >= count)
+        self.assertEqual(self.client.get("pair"), b"%d" % orders)
         self.assertEqual(differences, {0})
         self.assertLessEqual(len(runs), 1.5 * orders)
 
