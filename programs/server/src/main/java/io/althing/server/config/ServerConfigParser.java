@@ -286,7 +286,7 @@ public final class ServerConfigParser {
                 duration(Setting.GRPC_KEEPALIVE_MIN_TIME, Duration.ZERO),
                 duration(Setting.GRPC_KEEPALIVE_INTERVAL, Duration.ZERO),
                 duration(Setting.GRPC_KEEPALIVE_TIMEOUT, Duration.ofMillis(1)),
-                duration(Setting.WARNING_UNARY_REQUEST_DURATION, Duration.ofMillis(1)));
+                duration(Setting.WARNING_UNARY_REQUEST_DURATION, Duration.ZERO));
     }
 
     /// Parses a limit on the memory of responses. A limit below 16 MiB is rejected, because the

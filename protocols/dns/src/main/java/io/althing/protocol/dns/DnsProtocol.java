@@ -8,7 +8,6 @@ import io.althing.platform.endpoint.UdpEndpoint;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.platform.scope.ScopedThreads;
-import io.althing.platform.usage.ClientMeter;
 import io.althing.protocol.dns.answer.DnsResponder;
 import io.althing.protocol.dns.answer.Recursors;
 import io.althing.protocol.dns.answer.SourceLimits;
@@ -39,7 +38,12 @@ final class DnsProtocol implements Protocol {
     private final ThreadPoolExecutor thread;
     private final DnsQueries queries;
 
-    DnsProtocol(ProtocolContext context, DnsResponder responder, Recursors recursors, SourceLimits sourceLimits) {
+    DnsProtocol(
+            ProtocolContext context,
+            DnsResponder responder,
+            Recursors recursors,
+            SourceLimits sourceLimits,
+            CurrentQuery current) {
         this.thread = ScopedThreads.fixed(
                 "DNS query", 1, new ArrayBlockingQueue<>(DnsQueries.WAITING_MAX), context.threads("dns"));
         this.queries = new DnsQueries(
@@ -48,15 +52,8 @@ final class DnsProtocol implements Protocol {
                 responder,
                 recursors,
                 sourceLimits,
-                () -> admit(context),
+                current,
                 () -> awaitMemberNode(context));
-    }
-
-    /// Charges a query to the user for anonymous clients, because DNS has no login.
-    private static ClientMeter admit(ProtocolContext context) {
-        ClientMeter meter = context.userMeters().request();
-        meter.admit(context.authentication("dns").anonymous());
-        return meter;
     }
 
     /// Waits briefly until this member's node and the service `consul` are in the registry. They

@@ -89,7 +89,9 @@ public final class DnsProtocolModule implements ProtocolModule {
 
     @Override
     public Protocol start(ProtocolContext context, ProtocolSettings settings) {
-        var directory = new RegistryDirectory(context, context.authentication(name()), RegistryLocation.LOCAL);
+        var current = new CurrentQuery(context);
+        var directory =
+                new RegistryDirectory(context, context.authentication(name()), RegistryLocation.LOCAL, current::reads);
         var options = DnsOptions.of(
                 settings.get(DOMAINS),
                 Datacenters.of(context).local(),
@@ -100,6 +102,7 @@ public final class DnsProtocolModule implements ProtocolModule {
                 context,
                 responder,
                 responder.recursors(settings.get(RECURSORS), settings.get(RECURSION_NETWORKS)),
-                new SourceLimits(settings.get(UDP_LIMIT), salt, System.nanoTime()));
+                new SourceLimits(settings.get(UDP_LIMIT), salt, System.nanoTime()),
+                current);
     }
 }

@@ -1,10 +1,8 @@
 package io.althing.protocol.dns;
 
-import io.althing.platform.error.RequestException;
 import io.althing.platform.metrics.MetricsSource;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.scope.WorkScope;
-import io.althing.platform.usage.ClientMeter;
 import io.althing.protocol.dns.answer.DnsResponder;
 import io.althing.protocol.dns.answer.Recursors;
 import io.althing.protocol.dns.answer.SourceLimits;
@@ -42,7 +40,7 @@ final class DnsQueries implements MetricsSource {
     private final DnsResponder responder;
     private final Recursors recursors;
     private final SourceLimits sourceLimits;
-    private final Supplier<ClientMeter> admission;
+    private final CurrentQuery current;
     private final LongAdder[] responses =
             Stream.generate(LongAdder::new).limit(CODE_BITS + 1).toArray(LongAdder[]::new);
     private final LongAdder limited = new LongAdder();
@@ -54,7 +52,6 @@ final class DnsQueries implements MetricsSource {
 
     /// @param thread the DNS thread, which runs one task at a time
     /// @param blocking runs the tasks that wait for a recursor
-    /// @param admission charges a query to its user, and throws if the user exceeds a limit
     /// @param beforeFirst runs once on the DNS thread, before the first response
     DnsQueries(
             Executor thread,
@@ -62,9 +59,9 @@ final class DnsQueries implements MetricsSource {
             DnsResponder responder,
             Recursors recursors,
             SourceLimits sourceLimits,
-            Supplier<ClientMeter> admission,
+            CurrentQuery current,
             Runnable beforeFirst) {
-        this.admission = admission;
+        this.current = current;
         this.beforeFirst = beforeFirst;
         this.turns = new RoundRobinExecutor(thread, WAITING_MAX);
         this.blocking = blocking;
@@ -89,18 +86,8 @@ final class DnsQueries implements MetricsSource {
         };
         try {
             turns.execute(source.getHostAddress(), () -> {
-                byte[] response;
                 try (var _ = WorkScope.ofRequest("DNS query").begin()) {
-                    response = response(bytes, isUdp ? source : null);
-                }
-                if (response == null) {
-                    return;
-                }
-                Supplier<byte[]> completion = recursors.completion(bytes, response, source, isUdp);
-                if (completion == null) {
-                    send.accept(response);
-                } else {
-                    blocking.execute(() -> send.accept(completion.get()));
+                    answer(bytes, source, isUdp, send);
                 }
             });
             return true;
@@ -110,26 +97,29 @@ final class DnsQueries implements MetricsSource {
         }
     }
 
-    private byte @Nullable [] response(byte[] query, @Nullable InetAddress udpSource) {
+    private void answer(byte[] query, InetAddress source, boolean isUdp, Consumer<byte[]> send) {
         if (beforeFirst != null) {
             beforeFirst.run();
             beforeFirst = null;
         }
-        if (udpSource != null && !sourceLimits.admit(udpSource, System.nanoTime())) {
+        boolean isLimited = isUdp && !sourceLimits.admit(source, System.nanoTime());
+        if (isLimited) {
             limited.increment();
-            return responder.referToTcp(query);
-        }
-        ClientMeter meter;
-        try {
-            meter = admission.get();
-        } catch (RequestException _) {
+        } else if (!current.admit(source)) {
             // Drop the query. The resolver retries, possibly at another member.
             aboveLimit.increment();
-            return null;
+            return;
         }
-        byte[] response = responder.respond(query, udpSource != null);
-        meter.transferred((long) query.length + (response == null ? 0 : response.length));
-        return response;
+        byte[] response = isLimited ? responder.referToTcp(query) : responder.respond(query, isUdp);
+        Supplier<byte[]> completion = response == null ? null : recursors.completion(query, response, source, isUdp);
+        if (!isLimited) {
+            current.end(query, response, completion != null);
+        }
+        if (completion != null) {
+            blocking.execute(() -> send.accept(completion.get()));
+        } else if (response != null) {
+            send.accept(response);
+        }
     }
 
     /// Returns how many queries could not be served.

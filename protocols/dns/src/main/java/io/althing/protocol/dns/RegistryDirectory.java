@@ -26,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,7 @@ final class RegistryDirectory implements DnsDirectory {
     private final StateAccess<?> state;
     private final ClientAuthentication authentication;
     private final RegistryLocation registry;
+    private final Consumer<String> lookups;
 
     /// The directories of the other data centres that have been queried so far, by name.
     private final Map<String, RegistryDirectory> others = new HashMap<>();
@@ -52,7 +54,13 @@ final class RegistryDirectory implements DnsDirectory {
 
     private boolean wasReadable = true;
 
-    RegistryDirectory(ProtocolContext context, ClientAuthentication authentication, RegistryLocation registry) {
+    /// @param lookups receives the name of each service that a query looks up
+    RegistryDirectory(
+            ProtocolContext context,
+            ClientAuthentication authentication,
+            RegistryLocation registry,
+            Consumer<String> lookups) {
+        this.lookups = lookups;
         this.context = context;
         this.state = context.access(registry.stateMachine());
         this.authentication = authentication;
@@ -94,16 +102,22 @@ final class RegistryDirectory implements DnsDirectory {
             others.clear();
         }
         // Resolvers vary the case of names at random, so the name in the query is no key.
-        return others.computeIfAbsent(copy.datacenter(), _ -> new RegistryDirectory(context, authentication, copy));
+        return others.computeIfAbsent(
+                copy.datacenter(), _ -> new RegistryDirectory(context, authentication, copy, _ -> {}));
     }
 
     @Override
     public List<ServiceInstance> instances(String service) {
-        return read(view -> view.spellingsOfService(service).stream()
-                .filter(this::isServiceReadable)
-                .flatMap(spelling -> view.instances(spelling).stream())
-                .map(Registered::value)
-                .toList());
+        return read(view -> {
+            List<String> spellings = view.spellingsOfService(service);
+            List<String> readable = (spellings.isEmpty() ? List.of(service) : spellings)
+                    .stream().filter(this::isServiceReadable).toList();
+            readable.forEach(lookups);
+            return readable.stream()
+                    .flatMap(spelling -> view.instances(spelling).stream())
+                    .map(Registered::value)
+                    .toList();
+        });
     }
 
     private boolean isServiceReadable(String service) {
@@ -124,6 +138,7 @@ final class RegistryDirectory implements DnsDirectory {
         if (query == null || !isServiceReadable(query.target().service())) {
             return null;
         }
+        lookups.accept(query.target().service());
         PreparedSearch.Result found =
                 PreparedSearch.execute(store, query, query.target().near(), this::isServiceReadable);
         return new QueryResult(

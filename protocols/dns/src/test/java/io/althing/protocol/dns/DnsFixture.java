@@ -27,8 +27,12 @@ final class DnsFixture extends SoloServer {
 
     DnsFixture(DnsDirectory directory) {
         var responder = new DnsResponder(directory, DnsOptions.of(List.of("consul"), "dc1", 0));
-        protocol = closedLater(
-                new DnsProtocol(context, responder, Recursors.NONE, new SourceLimits(100, 0, System.nanoTime())));
+        protocol = closedLater(new DnsProtocol(
+                context,
+                responder,
+                Recursors.NONE,
+                new SourceLimits(100, 0, System.nanoTime()),
+                new CurrentQuery(context)));
         tcp = listen(protocol.tcpEndpoints().getFirst());
         udp = listen(protocol.udpEndpoints().getFirst());
     }

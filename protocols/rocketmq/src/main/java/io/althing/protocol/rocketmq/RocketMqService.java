@@ -39,6 +39,8 @@ import apache.rocketmq.v2.UpdateOffsetResponse;
 import com.google.protobuf.Message;
 import io.althing.feature.messaging.service.MessagingAccess;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.activity.NameKind;
+import io.althing.platform.activity.RequestActivity;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.platform.usage.UsageInterceptor;
@@ -53,6 +55,7 @@ import io.althing.protocol.rocketmq.message.ReceiveRequests;
 import io.althing.protocol.rocketmq.message.SendRequests;
 import io.althing.protocol.rocketmq.message.TopicRoutes;
 import io.althing.protocol.rocketmq.wire.CountedFailures;
+import io.althing.protocol.rocketmq.wire.ResourceNames;
 import io.althing.protocol.rocketmq.wire.StatusException;
 import io.althing.protocol.rocketmq.wire.Statuses;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -105,6 +108,7 @@ final class RocketMqService extends MessagingServiceGrpc.MessagingServiceImplBas
         requests.increment();
         // Without a cancel handler, responding to a client that has just disconnected would throw.
         ((ServerCallStreamObserver<R>) call).setOnCancelHandler(() -> {});
+        RequestActivity activity = UsageInterceptor.currentActivity();
         CompletableFuture<R> result;
         try {
             result = response.apply(authenticator.current(), request);
@@ -114,7 +118,7 @@ final class RocketMqService extends MessagingServiceGrpc.MessagingServiceImplBas
         Consumer<Throwable> refusals = UsageInterceptor.refusalListener();
         Background.logFailure(result.exceptionally(failure -> {
                     refusals.accept(failure);
-                    return withStatus(empty, failures.statusOf(failure));
+                    return withStatus(empty, failures.statusOf(failure, activity));
                 })
                 .thenAccept(each -> UnaryResponses.complete(call, each)));
     }
@@ -143,7 +147,13 @@ final class RocketMqService extends MessagingServiceGrpc.MessagingServiceImplBas
         respond(
                 request,
                 call,
-                (client, given) -> sending.send(client, address, given),
+                (client, given) -> {
+                    given.getMessagesList().stream()
+                            .map(message -> ResourceNames.topic(message.getTopic()))
+                            .distinct()
+                            .forEach(topic -> UsageInterceptor.currentActivity().write(NameKind.TOPIC, topic));
+                    return sending.send(client, address, given);
+                },
                 SendMessageResponse.getDefaultInstance());
     }
 
@@ -244,7 +254,10 @@ final class RocketMqService extends MessagingServiceGrpc.MessagingServiceImplBas
         } catch (RuntimeException e) {
             UsageInterceptor.refusalListener().accept(e);
             UnaryResponses.complete(
-                    call, withStatus(ReceiveMessageResponse.getDefaultInstance(), failures.statusOf(e)));
+                    call,
+                    withStatus(
+                            ReceiveMessageResponse.getDefaultInstance(),
+                            failures.statusOf(e, UsageInterceptor.currentActivity())));
         }
     }
 
@@ -255,7 +268,11 @@ final class RocketMqService extends MessagingServiceGrpc.MessagingServiceImplBas
             pulling.pull(authenticator.current(), request, (ServerCallStreamObserver<PullMessageResponse>) call);
         } catch (RuntimeException e) {
             UsageInterceptor.refusalListener().accept(e);
-            UnaryResponses.complete(call, withStatus(PullMessageResponse.getDefaultInstance(), failures.statusOf(e)));
+            UnaryResponses.complete(
+                    call,
+                    withStatus(
+                            PullMessageResponse.getDefaultInstance(),
+                            failures.statusOf(e, UsageInterceptor.currentActivity())));
         }
     }
 
@@ -266,7 +283,8 @@ final class RocketMqService extends MessagingServiceGrpc.MessagingServiceImplBas
         try {
             return sessions.open(authenticator.current(), call);
         } catch (StatusException e) {
-            call.onNext(TelemetryCommand.newBuilder().setStatus(Statuses.of(e)).build());
+            Status status = failures.statusOf(e, UsageInterceptor.currentActivity());
+            call.onNext(TelemetryCommand.newBuilder().setStatus(status).build());
             call.onCompleted();
             return new IgnoredCommands();
         }

@@ -11,6 +11,8 @@ import io.althing.feature.stacks.state.StackTables.Content;
 import io.althing.node.Member;
 import io.althing.platform.Protocol;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.activity.NameKind;
+import io.althing.platform.activity.UseType;
 import io.althing.platform.authentication.TokenCallers;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.HttpExchange;
@@ -22,6 +24,7 @@ import io.althing.platform.permission.RouteAccess;
 import io.althing.platform.state.Refusal;
 import io.althing.store.auth.Caller;
 import io.althing.store.cluster.RequestOrigin;
+import io.althing.store.data.Bytes;
 import io.althing.store.data.Digests;
 import io.althing.store.data.Limit;
 import io.netty.buffer.ByteBuf;
@@ -91,6 +94,13 @@ final class StateRoutes implements Protocol {
             String rest =
                     new QueryStringDecoder(exchange.request().uri()).rawPath().substring(path.length());
             String name = StackNames.checked(rest.isEmpty() ? "" : rest.substring(1));
+            boolean isLocking = method.endsWith("LOCK") || path.equals(LOCK);
+            if (method.equals("GET")) {
+                exchange.activity().read(NameKind.STACK, name);
+            } else if (!isLocking) {
+                exchange.activity().write(NameKind.STACK, name);
+            }
+            exchange.activity().operation(method + " " + path);
             var origin = new RequestOrigin(
                     member.majorityClock().millis(),
                     member.status().memberId(),
@@ -218,6 +228,7 @@ final class StateRoutes implements Protocol {
         var response = HttpExchange.response(
                 locked.isAcquired() ? 200 : LOCKED, JSON, Unpooled.copiedBuffer(json, StandardCharsets.UTF_8));
         if (locked.isAcquired()) {
+            call.exchange.activity().uses(UseType.HOLD, NameKind.STACK, Bytes.utf8(call.name), false);
             response.headers().set("Althing-Fencing-Token", locked.token());
         }
         call.exchange.respond(response);

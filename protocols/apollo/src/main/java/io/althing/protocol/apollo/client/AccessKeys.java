@@ -106,6 +106,7 @@ public final class AccessKeys {
         RouteAccess access = RouteAccess.USER;
         return new ApolloRoute("GET", pattern, access, request -> {
             String appId = application.apply(request);
+            request.activity().application(appId);
             // The response is cancelled when its client disconnects, and `thenCompose` does not pass that on.
             var ended = new CompletableFuture<Boolean>();
             var response = reads.read(Caller.ANONYMOUS, () -> caller(request, appId))

@@ -10,6 +10,7 @@ import io.althing.feature.config.state.EffectiveConfig;
 import io.althing.feature.config.state.PropertiesText;
 import io.althing.feature.config.state.model.ConfigClient;
 import io.althing.feature.config.state.model.NamespaceId;
+import io.althing.platform.activity.NameKind;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestException;
 import io.althing.protocol.apollo.http.ApolloRequest;
@@ -19,8 +20,10 @@ import io.althing.protocol.apollo.http.Namespaces;
 import io.althing.store.auth.Caller;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /// The routes through which applications read their released configuration.
@@ -48,14 +51,20 @@ public record ConfigRoutes(
 
         NamespaceId id = namespaces.id(request.environment(), application, request.part(1), request.part(2));
         var client = client(request);
+        // A file can come from another cluster, or from the application that owns a public namespace.
+        Set<NamespaceId> sources = ConcurrentHashMap.newKeySet();
         return access.read(
-                caller,
-                reader -> target(access, caller, reader, id, client),
-                knownRevision(request),
-                (target, config) -> {
-                    sentReleases.add(target.client(), config);
-                    return response.apply(config);
-                });
+                        caller,
+                        reader -> target(access, caller, reader, id, client),
+                        knownRevision(request),
+                        (target, config) -> {
+                            sentReleases.add(target.client(), config);
+                            sources.add(target.namespace());
+                            config.sources().forEach(release -> sources.add(release.namespace()));
+                            return response.apply(config);
+                        })
+                .whenComplete((_, _) -> (sources.isEmpty() ? Set.of(id) : sources)
+                        .forEach(each -> request.activity().read(NameKind.CONFIG, each.path())));
     }
 
     /// Returns the namespace and the client with their names spelled as they are stored. Apollo

@@ -9,6 +9,8 @@ import io.althing.feature.config.state.model.ConfigClient;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.node.metrics.WaitingCallMetrics;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.activity.NameKind;
+import io.althing.platform.activity.RequestActivity;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.read.Subscription;
@@ -18,6 +20,7 @@ import io.althing.protocol.apollo.http.ApolloResponse;
 import io.althing.protocol.apollo.http.ApolloRoute;
 import io.althing.protocol.apollo.http.Namespaces;
 import io.althing.store.auth.Caller;
+import io.althing.store.data.Bytes;
 import io.althing.store.data.Limit;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
@@ -78,7 +81,8 @@ public final class NotificationRoutes {
                         client,
                         each.getNotificationId()))
                 .toList();
-        var poll = new Poll(caller, interests);
+        request.activity().waits();
+        var poll = new Poll(caller, interests, request.activity());
         poll.begin();
         return poll.response;
     }
@@ -114,9 +118,11 @@ public final class NotificationRoutes {
         private final CompletableFuture<ApolloResponse> response = new CompletableFuture<>();
         private final Caller caller;
         private final List<Interest> interests;
+        private final RequestActivity activity;
         private final WaitingCall<List<ApolloConfigNotification>> call;
 
-        Poll(Caller caller, List<Interest> interests) {
+        Poll(Caller caller, List<Interest> interests, RequestActivity activity) {
+            this.activity = activity;
             this.caller = caller;
             this.interests = interests;
             this.call = context.waitingCalls().movable(this, waitingCallMetrics);
@@ -131,7 +137,12 @@ public final class NotificationRoutes {
             Background.logFailure(access.list(caller, this::read).whenComplete((state, error) -> {
                 if (error != null) {
                     call.onError(error);
-                } else if (state.changes().isEmpty()) {
+                    return;
+                }
+                state.readable()
+                        .forEach(each -> activity.polls(
+                                NameKind.CONFIG, Bytes.utf8(each.id().path()), false));
+                if (state.changes().isEmpty()) {
                     call.setTimeout(waitMax.toMillis(), () -> call.onNext(List.of()));
                     call.hold(() -> subscribe(state.readable()));
                 } else {

@@ -73,7 +73,10 @@ public final class ApolloApi {
                     http.headers(),
                     Bytes.wrap(ByteBufUtil.getBytes(http.content())),
                     exchange.client(),
-                    exchange.route());
+                    exchange.route(),
+                    exchange.activity());
+            exchange.activity()
+                    .operation(match.route().method() + " " + match.route().pattern());
             api = api(match.route());
             result = match.route().handler().apply(request);
         } catch (RuntimeException e) {

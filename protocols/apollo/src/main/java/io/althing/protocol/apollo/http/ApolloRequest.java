@@ -3,6 +3,7 @@ package io.althing.protocol.apollo.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.althing.format.json.InvalidJsonException;
 import io.althing.format.json.JsonRecords;
+import io.althing.platform.activity.RequestActivity;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.ClientRoute;
 import io.althing.platform.error.ErrorKind;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// @param environment the environment in front of the route's path, such as `prod` in
 ///     `/prod/configs/…`; empty if there is none
 /// @param parts the decoded values of the route's `{}` placeholders
+/// @param activity the record of the request for the views of who uses what
 public record ApolloRequest(
         String target,
         String environment,
@@ -32,7 +34,8 @@ public record ApolloRequest(
         HttpHeaders headers,
         Bytes body,
         ClientConnection client,
-        ClientRoute route) {
+        ClientRoute route,
+        RequestActivity activity) {
     /// Returns the value of the route's `{}` placeholder with this index, counted from 0.
     public String part(int position) {
         return parts.get(position);

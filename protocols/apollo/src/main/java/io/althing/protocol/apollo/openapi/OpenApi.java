@@ -4,6 +4,8 @@ import io.althing.feature.config.service.ConfigAccess;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.node.Member;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.activity.NameKind;
+import io.althing.platform.activity.UseType;
 import io.althing.platform.authentication.TokenCallers;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.platform.read.CacheFirstReads;
@@ -12,6 +14,7 @@ import io.althing.protocol.apollo.http.ApolloResponse;
 import io.althing.protocol.apollo.http.ApolloRoute;
 import io.althing.protocol.apollo.http.Namespaces;
 import io.althing.store.auth.Caller;
+import io.althing.store.data.Bytes;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -66,7 +69,11 @@ public record OpenApi(
     ApolloRoute ofNamespace(String method, String path, Function<Call, CompletableFuture<ApolloResponse>> handler) {
         return route(method, NAMESPACE + path, (request, caller) -> {
             var id = namespaces.id(request.part(0), request.part(1), request.part(2), request.part(3));
-            return stored(caller, id).thenCompose(stored -> handler.apply(new Call(request, caller, stored)));
+            return stored(caller, id).thenCompose(stored -> {
+                UseType type = method.equals("GET") ? UseType.READ : UseType.WRITE;
+                request.activity().uses(type, NameKind.CONFIG, Bytes.utf8(stored.path()), false);
+                return handler.apply(new Call(request, caller, stored));
+            });
         });
     }
 

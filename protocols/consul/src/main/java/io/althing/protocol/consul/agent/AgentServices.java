@@ -16,6 +16,7 @@ import io.althing.feature.registry.state.model.InstanceState;
 import io.althing.feature.registry.state.model.MemberCheck;
 import io.althing.feature.registry.state.model.ServiceInstance;
 import io.althing.format.json.JsonTrees;
+import io.althing.platform.activity.NameKind;
 import io.althing.protocol.consul.filter.Filter;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
@@ -35,6 +36,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /// The routes that list, register and deregister the service instances on the agent's node.
 final class AgentServices {
@@ -147,10 +149,18 @@ final class AgentServices {
     }
 
     private static void deregister(ApiCall call) {
-        AgentNodes.findInstance(call, call.part(0), (_, instance) -> {
+        AgentNodes.findInstance(call, call.part(0), (view, instance) -> {
+            reportChange(call, view.instance(instance));
             var operation = new RegistryOperation.DeleteInstance(instance, RegistryOperation.ANY);
             RegistryProposer.write(call, List.of(operation), call::respondOk);
         });
+    }
+
+    private static void reportChange(ApiCall call, @Nullable Registered<ServiceInstance> instance) {
+        if (instance != null) {
+            call.activity()
+                    .write(NameKind.SERVICE, instance.value().definition().service());
+        }
     }
 
     private static void setMaintenance(ApiCall call) {
@@ -158,6 +168,7 @@ final class AgentServices {
         AgentNodes.findInstance(call, call.part(0), (view, instance) -> {
             var check = new CheckId(instance.node(), CheckJson.SERVICE_MAINTENANCE + instance.name());
             var known = view.instance(instance);
+            reportChange(call, known);
             if (known == null) {
                 // As with a deregistration, only a caller who may write the node learns that an ID does not exist.
                 RegistryProposer.checkPermission(
@@ -235,6 +246,8 @@ final class AgentServices {
             case "warning" -> 429;
             default -> 503;
         };
+        // The status shows the health of the service, and is no error of the request.
+        call.activity().end();
         boolean isText = call.parameter("format").equals("text");
         call.respond(isText ? ApiResponse.text(code, status) : call.json(code, health));
     }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.althing.feature.consul.state.KeyScope;
 import io.althing.feature.registry.state.datacenter.RegistryLocation;
 import io.althing.node.Member;
+import io.althing.platform.activity.RequestActivity;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.ClientRoute;
 import io.althing.platform.endpoint.HttpExchange;
@@ -81,6 +82,11 @@ public final class ApiCall {
 
     public Member member() {
         return environment.member();
+    }
+
+    /// Returns the record of this request for the views of who uses what.
+    public RequestActivity activity() {
+        return exchange.activity();
     }
 
     /// Returns the IP address that the request came from.

@@ -25,7 +25,9 @@ public final class ConsulApi {
     private static final int RELEASE_BYTES_MAX = 4 << 10;
 
     /// What a request concerns: see [ApiCall#registry] and [ApiCall#otherAgent].
-    private record Target(RegistryLocation registry, String otherAgent) {}
+    ///
+    /// @param services see [CallActivity#services]
+    private record Target(RegistryLocation registry, String otherAgent, List<String> services) {}
 
     private final ApiEnvironment environment;
     private final HttpRouter<ApiRoute> router;
@@ -59,6 +61,8 @@ public final class ConsulApi {
         // The group is the first path segment after `/v1`, such as `agent`.
         String group = match.route().pattern().split("/", 4)[2];
         environment.metrics().countRequest(group);
+        exchange.activity()
+                .operation(match.route().method() + " " + match.route().pattern());
         ApiRequest request;
         try {
             request = ApiRequest.of(http, uri, match.parts());
@@ -78,7 +82,7 @@ public final class ConsulApi {
         Background.logFailure(environment
                 .context()
                 .cacheFirstReads()
-                .read(Caller.ANONYMOUS, () -> targetOf(group, request))
+                .read(Caller.ANONYMOUS, () -> targetOf(group, match.route(), request))
                 .whenComplete((target, failure) -> {
                     if (failure == null) {
                         respondWhenReady(() -> respond(exchange, request, match.route(), target, disconnection));
@@ -89,7 +93,7 @@ public final class ConsulApi {
     }
 
     /// Reads the store only for requests that name another data centre or come from an agent.
-    private Target targetOf(String group, ApiRequest request) {
+    private Target targetOf(String group, ApiRoute route, ApiRequest request) {
         List<String> nodes = request.parameters().getOrDefault("agent-node", List.of());
         String node = nodes.isEmpty() ? "" : nodes.getFirst();
         return new Target(
@@ -98,7 +102,8 @@ public final class ConsulApi {
                         ? ""
                         : RegistryLocation.LOCAL
                                 .view(environment.member().store())
-                                .spellingOfNode(node));
+                                .spellingOfNode(node),
+                CallActivity.services(route, request, environment.member().store()));
     }
 
     private void respondWhenReady(Runnable respond) {
@@ -125,6 +130,9 @@ public final class ConsulApi {
                 throw ApiException.permissionDenied();
             }
         }
+        if (request.parameters().containsKey("index")) {
+            exchange.activity().waits();
+        }
         forwarder.forward(exchange, request.body(), disconnection);
     }
 
@@ -150,7 +158,10 @@ public final class ConsulApi {
                                     target.registry,
                                     target.otherAgent,
                                     disconnection);
-                            call.run(() -> route.handler().accept(call));
+                            call.run(() -> {
+                                CallActivity.report(route, call, target.services);
+                                route.handler().accept(call);
+                            });
                         },
                         refusal -> refuse(exchange, refusal));
     }

@@ -5,6 +5,8 @@ import io.althing.feature.consul.state.ConsulResponse;
 import io.althing.feature.consul.state.KvOperation;
 import io.althing.feature.consul.state.KvOperation.Verb;
 import io.althing.format.json.JsonTrees;
+import io.althing.platform.activity.NameKind;
+import io.althing.platform.activity.UseType;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.store.data.Bytes;
@@ -74,6 +76,9 @@ final class KvWrites {
             if (response instanceof ConsulResponse.Failed(var errors)
                     && errors.getFirst().refusal().reason() == ConsulResponse.Reason.NO_SUCH_SESSION) {
                 throw new ApiException(500, errors.getFirst().refusal().message());
+            }
+            if (isDone && operation.verb() == Verb.LOCK) {
+                call.activity().uses(UseType.HOLD, NameKind.CONSUL_KEY, Bytes.utf8(operation.key()), false);
             }
             call.respond(JsonTrees.of(isDone));
         });

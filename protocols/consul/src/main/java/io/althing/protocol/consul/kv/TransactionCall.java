@@ -15,6 +15,9 @@ import io.althing.feature.registry.state.RegistryResponse;
 import io.althing.feature.registry.state.RegistryResponse.Reason;
 import io.althing.feature.registry.state.RegistryView;
 import io.althing.format.json.JsonTrees;
+import io.althing.platform.activity.NameKind;
+import io.althing.platform.activity.RequestActivity;
+import io.althing.platform.activity.UseType;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.ApiResponse;
@@ -26,6 +29,7 @@ import io.althing.protocol.consul.registry.RegistryProposer;
 import io.althing.store.StoreView;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
+import io.althing.store.data.Bytes;
 import io.althing.store.data.WorkBudget;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,7 +64,23 @@ final class TransactionCall {
 
     static void execute(ApiCall call) {
         List<TransactionStep> steps = TxnBodyParser.parse(call);
+        steps.forEach(step -> report(call.activity(), step));
         call.readWithin((store, budget) -> new TransactionCall(call, steps).begin(store, budget));
+    }
+
+    private static void report(RequestActivity activity, TransactionStep step) {
+        if (step instanceof OnKeys(var operation)) {
+            KvOperation.Verb verb = operation.verb();
+            activity.uses(
+                    verb.isWrite() ? UseType.WRITE : UseType.READ,
+                    NameKind.CONSUL_KEY,
+                    Bytes.utf8(operation.key()),
+                    verb == KvOperation.Verb.GET_TREE || verb == KvOperation.Verb.DELETE_TREE);
+        } else if (step instanceof OnRegistry registry
+                && registry.change() instanceof RegistryOperation.PutInstance put) {
+            activity.uses(
+                    UseType.HOLD, NameKind.SERVICE, Bytes.utf8(put.instance().service()), false);
+        }
     }
 
     private void begin(StoreView store, WorkBudget budget) {
@@ -249,6 +269,8 @@ final class TransactionCall {
             call.respond(success());
             return;
         }
+        // A condition that does not hold is a normal result.
+        call.activity().end();
         var response = JsonTrees.object();
         var list = JsonTrees.array();
         errors.forEach(

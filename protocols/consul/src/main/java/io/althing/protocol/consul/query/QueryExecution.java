@@ -3,6 +3,7 @@ package io.althing.protocol.consul.query;
 import io.althing.feature.consul.state.PreparedQuery;
 import io.althing.feature.registry.state.RegistryView;
 import io.althing.format.json.JsonTrees;
+import io.althing.platform.activity.NameKind;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.registry.RegistryReader;
@@ -25,6 +26,7 @@ final class QueryExecution {
             if (!isReadable.test(service)) {
                 throw ApiException.permissionDenied();
             }
+            call.activity().read(NameKind.SERVICE, service);
             String near = call.parameter("near").isEmpty() ? query.target().near() : call.parameter("near");
             var found =
                     PreparedSearch.execute(store, query, AGENT.contains(near) ? call.agentNode() : near, isReadable);

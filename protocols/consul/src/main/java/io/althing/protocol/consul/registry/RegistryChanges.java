@@ -9,8 +9,11 @@ import io.althing.feature.registry.state.model.CheckId;
 import io.althing.feature.registry.state.model.Instance;
 import io.althing.feature.registry.state.model.InstanceState;
 import io.althing.feature.registry.state.model.Node;
+import io.althing.platform.activity.NameKind;
+import io.althing.platform.activity.UseType;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
+import io.althing.store.data.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -54,6 +57,7 @@ public final class RegistryChanges {
     }
 
     public void put(Instance instance) {
+        call.activity().uses(UseType.HOLD, NameKind.SERVICE, Bytes.utf8(instance.service()), false);
         var known = view.instance(instance.id());
         if (known == null
                 || !known.value().definition().equals(instance)

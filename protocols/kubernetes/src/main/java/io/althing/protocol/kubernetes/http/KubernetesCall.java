@@ -8,6 +8,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.feature.kubernetes.object.ApiStatusException;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.object.UserInfo;
+import io.althing.platform.activity.RequestActivity;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.ClientRoute;
 import io.althing.platform.endpoint.HttpExchange;
@@ -105,6 +106,11 @@ public final class KubernetesCall {
 
     public ClientConnection client() {
         return exchange.client();
+    }
+
+    /// Returns the record of this request for the views of who uses what.
+    public RequestActivity activity() {
+        return exchange.activity();
     }
 
     /// Returns a value that all requests on this connection share.

@@ -56,6 +56,11 @@ public final class KubernetesRouter {
     }
 
     private void serve(KubernetesCall call) {
+        // The Go client sends the name of its program, as in `kubectl/v1.34.0 (linux/amd64) kubernetes/f28b4c9`.
+        String agent = call.header("User-Agent");
+        if (agent.contains(" kubernetes/")) {
+            call.activity().application(agent.substring(0, agent.indexOf('/')));
+        }
         switch (router.find(call.method(), call.path())) {
             case HttpRouter.Found<KubernetesRoute>(var route, var _) -> {
                 if (route.access() != RouteAccess.PUBLIC) {

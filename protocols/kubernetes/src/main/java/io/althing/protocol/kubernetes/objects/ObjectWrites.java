@@ -71,6 +71,7 @@ final class ObjectWrites {
         ObjectNode object = object();
         ObjectApi.Written written = api.create(resource.type(), object, options("CreateOptions", object))
                 .join();
+        ObjectActivity.created(call, path, written.object());
         call.respond(
                 path.subresource().equals("restore") && !written.isCreated() ? 200 : 201,
                 view.format(),

@@ -92,6 +92,7 @@ public final class ResourceRoutes {
 
     public void serve(KubernetesCall call, ResourcePath path) {
         AccessRequest access = accessOf(call, path);
+        ObjectActivity.report(call, path, access);
         users.require(call, access);
         if (path.subresource().equals("restore")) {
             // A restore also needs the permission to read, because its response contains an object that the client

@@ -6,6 +6,7 @@ import com.alibaba.nacos.api.config.remote.request.ConfigChangeNotifyRequest;
 import com.alibaba.nacos.api.config.remote.response.ConfigChangeBatchListenResponse;
 import io.althing.feature.config.state.model.ConfigClient;
 import io.althing.feature.config.state.model.NamespaceId;
+import io.althing.platform.activity.NameKind;
 import io.althing.platform.error.ErrorKind;
 import io.althing.protocol.nacos.connection.ChangeNotifier;
 import io.althing.protocol.nacos.connection.Connection;
@@ -27,7 +28,7 @@ final class ConfigListeners {
     ConfigListeners(NacosConfigs configs, Executor executor, MemoryPool memory) {
         this.configs = configs;
         this.executor = executor;
-        this.subscriptions = new Subscriptions<>(memory);
+        this.subscriptions = new Subscriptions<>(memory, NameKind.CONFIG);
     }
 
     /// Subscribes the client to the files of the request, or unsubscribes it.
@@ -83,7 +84,7 @@ final class ConfigListeners {
         String dataId = file.getDataId();
         String group = file.getGroup();
         String tenant = file.getTenant();
-        subscriptions.add(call, namespace, dataId + group + tenant, () -> {
+        subscriptions.add(call, namespace, dataId + group + tenant, namespace.path(), () -> {
             var notifier = new ChangeNotifier(
                     connection, executor, () -> ConfigChangeNotifyRequest.build(dataId, group, tenant));
             long known = found.map(NacosConfigFile::revision).orElse(0L);

@@ -13,6 +13,7 @@ import com.alibaba.nacos.api.config.remote.response.ConfigRemoveResponse;
 import com.alibaba.nacos.api.remote.request.Request;
 import io.althing.feature.config.state.model.ConfigClient;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.activity.NameKind;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.protocol.nacos.connection.Connection;
 import io.althing.protocol.nacos.connection.RequestHandler;
@@ -93,6 +94,7 @@ public final class ConfigRequests {
         ConfigQueryRequest request = call.request();
         var namespace = configs.namespace(request.getTenant(), request.getGroup(), request.getDataId());
         configs.countRead();
+        call.activity().read(NameKind.CONFIG, namespace.path());
         return configs.find(call.caller(), namespace, client(call, request.getTag()), text(request.getTag()))
                 .thenApply(found -> found.map(file -> response(file, text(request.getTag())))
                         .orElseGet(() -> ConfigQueryResponse.buildFailResponse(
@@ -123,12 +125,14 @@ public final class ConfigRequests {
                 text(request.getCasMd5()),
                 text(request.getAdditionParam("desc")));
         var namespace = configs.namespace(request.getTenant(), request.getGroup(), request.getDataId());
+        call.activity().write(NameKind.CONFIG, namespace.path());
         return configs.publish(call.caller(), namespace, publication).thenApply(_ -> new ConfigPublishResponse());
     }
 
     private CompletableFuture<ConfigRemoveResponse> remove(Call<ConfigRemoveRequest> call) {
         ConfigRemoveRequest request = call.request();
         var namespace = configs.namespace(request.getTenant(), request.getGroup(), request.getDataId());
+        call.activity().write(NameKind.CONFIG, namespace.path());
         return configs.remove(call.caller(), namespace, text(request.getTag()), "")
                 .thenApply(_ -> new ConfigRemoveResponse());
     }

@@ -3,6 +3,7 @@ package io.althing.protocol.nacos.connection;
 import com.alibaba.nacos.api.remote.request.ClientDetectionRequest;
 import com.alibaba.nacos.api.remote.request.ServerRequest;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.althing.platform.activity.ClientActivity;
 import io.althing.platform.endpoint.CertificateUser;
 import io.althing.platform.endpoint.ClientRoute;
 import io.althing.protocol.nacos.wire.Messages;
@@ -68,6 +69,9 @@ public final class Connection {
     @GuardedBy("this")
     private boolean isOver;
 
+    @GuardedBy("this")
+    private boolean hasApplication;
+
     private volatile long heardNanos = System.nanoTime();
 
     /// What a client reports about itself when it sets up the connection.
@@ -100,6 +104,16 @@ public final class Connection {
 
     CertificateUser certificateUser() {
         return certificateUser;
+    }
+
+    /// Sets the client's application for the views of who uses what, unless it already has one.
+    ///
+    /// @param name may be empty, which changes nothing
+    public synchronized void nameApplication(ClientActivity client, String name) {
+        if (!hasApplication && !name.isEmpty()) {
+            hasApplication = true;
+            client.application(name);
+        }
     }
 
     public synchronized Description description() {

@@ -13,6 +13,8 @@ import com.alibaba.nacos.api.remote.response.Response;
 import com.alibaba.nacos.api.remote.response.ServerCheckResponse;
 import io.althing.node.Member;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.activity.ClientActivity;
+import io.althing.platform.activity.RequestActivity;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestErrors;
@@ -20,6 +22,7 @@ import io.althing.platform.grpc.UnaryResponses;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.platform.usage.UsageInterceptor;
 import io.althing.platform.waiting.ClientGate;
+import io.althing.protocol.nacos.wire.ClientNames;
 import io.althing.protocol.nacos.wire.Messages;
 import io.althing.protocol.nacos.wire.NacosError;
 import io.althing.protocol.nacos.wire.Payload;
@@ -40,7 +43,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
@@ -137,6 +139,9 @@ public final class GrpcServices {
         Connection connection = Connections.current();
         RequestHandler<?, ?> handler = handlers.get(payload.type());
         boolean isCheck = payload.type().equals(ServerCheckRequest.class.getSimpleName());
+        if (handler != null) {
+            UsageInterceptor.currentActivity().operation(payload.type());
+        }
         if (!member.isCaughtUp() || !gate.isOpen()) {
             respond(call, ErrorResponse.build(NacosException.INVALID_SERVER_STATUS, "the member is starting"));
         } else if (connection.isOpenedWhileDraining) {
@@ -164,12 +169,16 @@ public final class GrpcServices {
     }
 
     private static void respond(StreamObserver<Payload> call, Response response) {
+        if (!response.isSuccess()) {
+            report(UsageInterceptor.currentActivity(), response.getErrorCode());
+        }
         UnaryResponses.complete(call, Messages.payload(response));
     }
 
     private <Q extends Request, R extends Response> void handle(
             RequestHandler<Q, R> handler, Connection connection, Payload payload, StreamObserver<Payload> call) {
         long startNanos = System.nanoTime();
+        RequestActivity activity = UsageInterceptor.currentActivity();
         CompletableFuture<R> result;
         Caller caller = Caller.ANONYMOUS;
         try {
@@ -180,7 +189,9 @@ public final class GrpcServices {
                     UsageInterceptor.currentMeter());
             Q request = Messages.read(payload, handler.type());
             request.putAllHeader(payload.headers());
-            result = handler.respond().apply(new RequestHandler.Call<>(connection, caller, request));
+            activity.client().user(caller);
+            connection.nameApplication(activity.client(), ClientNames.application(payload.headers()::get));
+            result = handler.respond().apply(new RequestHandler.Call<>(connection, caller, request, activity));
         } catch (RuntimeException e) {
             result = CompletableFuture.failedFuture(e);
         }
@@ -192,10 +203,23 @@ public final class GrpcServices {
                         handler.type().getSimpleName(),
                         "success",
                         Boolean.toString(failure == null && response.isSuccess())))
-                .whenComplete((_, failure) -> Optional.ofNullable(failure).ifPresent(refusals))
+                .whenComplete((_, failure) -> {
+                    if (failure != null) {
+                        report(activity, NacosError.of(failure).code());
+                        refusals.accept(failure);
+                    }
+                })
                 .thenApply(Messages::payload)
                 .whenComplete((response, failure) -> UnaryResponses.complete(
                         call, failure == null ? reserved(response, memory, handler) : failed(handler, failure))));
+    }
+
+    private static void report(RequestActivity activity, int error) {
+        if (error == NacosException.NO_RIGHT) {
+            activity.refuse(Integer.toString(error));
+        } else {
+            activity.fail(Integer.toString(error));
+        }
     }
 
     /// Reserves memory for a response and returns the response. Returns an error response instead
@@ -223,6 +247,7 @@ public final class GrpcServices {
 
     private StreamObserver<Payload> stream(StreamObserver<Payload> requests) {
         Connection connection = Connections.current();
+        ClientActivity client = UsageInterceptor.currentActivity().client();
         // Without a cancel handler, sending to a client that has just disconnected would throw.
         ((ServerCallStreamObserver<Payload>) requests).setOnCancelHandler(connection::end);
         return new StreamObserver<>() {
@@ -230,7 +255,7 @@ public final class GrpcServices {
             public void onNext(Payload payload) {
                 connection.heard();
                 if (payload.type().equals(ConnectionSetupRequest.class.getSimpleName())) {
-                    setUp(connection, payload, requests);
+                    setUp(connection, client, payload, requests);
                 } else {
                     connection.acknowledge(Messages.requestId(payload));
                 }
@@ -262,7 +287,8 @@ public final class GrpcServices {
         }
     }
 
-    private void setUp(Connection connection, Payload payload, StreamObserver<Payload> requests) {
+    private void setUp(
+            Connection connection, ClientActivity client, Payload payload, StreamObserver<Payload> requests) {
         if (!member.isCaughtUp() || !gate.isOpen()) {
             requests.onCompleted();
             return;
@@ -275,6 +301,8 @@ public final class GrpcServices {
                         labels.put(name, value);
                     }
                 });
+        client.library(request.getClientVersion());
+        connection.nameApplication(client, ClientNames.application(labels::get));
         connection.open(new Connection.Description(payload.clientIp(), labels), requests);
         // Clients older than version 2.4 send no abilities, and do not wait for a response.
         if (request.getAbilityTable() != null) {

@@ -2,6 +2,7 @@ package io.althing.protocol.nacos.connection;
 
 import com.alibaba.nacos.api.remote.request.Request;
 import com.alibaba.nacos.api.remote.response.Response;
+import io.althing.platform.activity.RequestActivity;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.store.auth.Caller;
 import java.util.concurrent.CompletableFuture;
@@ -17,5 +18,7 @@ import java.util.function.Supplier;
 public record RequestHandler<Q extends Request, R extends Response>(
         Class<Q> type, RouteAccess access, Supplier<R> empty, Function<Call<Q>, CompletableFuture<R>> respond) {
     /// A request, together with its connection and its authenticated caller.
-    public record Call<Q>(Connection connection, Caller caller, Q request) {}
+    ///
+    /// @param activity the record of the request for the views of who uses what
+    public record Call<Q>(Connection connection, Caller caller, Q request, RequestActivity activity) {}
 }

@@ -1,9 +1,13 @@
 package io.althing.protocol.nacos.connection;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.althing.platform.activity.NameKind;
+import io.althing.platform.activity.OpenUse;
+import io.althing.platform.activity.UseType;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestException;
 import io.althing.platform.read.Subscription;
+import io.althing.store.data.Bytes;
 import io.althing.store.data.Limit;
 import io.althing.store.memory.MemoryLease;
 import io.althing.store.memory.MemoryPool;
@@ -29,20 +33,24 @@ public final class Subscriptions<K> {
     private static final int BYTES_PER_CHARACTER = 11;
 
     private final MemoryPool pool;
+    private final NameKind kind;
 
     @GuardedBy("this")
     private final Map<Connection, Map<K, Runnable>> all = new HashMap<>();
 
-    public Subscriptions(MemoryPool pool) {
+    public Subscriptions(MemoryPool pool, NameKind kind) {
+        this.kind = kind;
         this.pool = pool;
     }
 
     /// Starts a subscription, unless the connection already has one with this key.
     ///
     /// @param names the texts of the request that the subscription keeps. It must keep nothing else of the request
+    /// @param followed the name of the file or service in the views of who uses what
     /// @param begin starts the subscription
     /// @throws RequestException if the connection already has [#MAX] subscriptions, or if the pool is full
-    public synchronized void add(RequestHandler.Call<?> call, K key, String names, Supplier<Subscription> begin) {
+    public synchronized void add(
+            RequestHandler.Call<?> call, K key, String names, String followed, Supplier<Subscription> begin) {
         Connection connection = call.connection();
         Map<K, Runnable> known = all.getOrDefault(connection, new HashMap<>());
         if (known.containsKey(key)) {
@@ -54,7 +62,9 @@ public final class Subscriptions<K> {
         try {
             reserve(memory, SUBSCRIPTION_BYTES + (long) BYTES_PER_CHARACTER * names.length());
             Subscription subscription = begin.get();
+            OpenUse use = call.activity().client().open(UseType.FOLLOW, kind, Bytes.utf8(followed), false);
             known.put(key, () -> {
+                use.close();
                 subscription.close();
                 memory.close();
             });

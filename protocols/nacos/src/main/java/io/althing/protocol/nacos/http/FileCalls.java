@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.althing.feature.config.state.model.ConfigClient;
 import io.althing.feature.config.state.model.NamespaceId;
+import io.althing.platform.activity.NameKind;
 import io.althing.protocol.nacos.config.ConfigPolls;
 import io.althing.protocol.nacos.config.ConfigRequests;
 import io.althing.protocol.nacos.config.NacosConfigFile;
@@ -12,6 +13,7 @@ import io.althing.protocol.nacos.config.Publication;
 import io.althing.protocol.nacos.connection.Subscriptions;
 import io.althing.protocol.nacos.wire.NacosError;
 import io.althing.store.auth.Caller;
+import io.althing.store.data.Bytes;
 import io.althing.store.data.Limit;
 import io.netty.handler.codec.DateFormatter;
 import java.net.URLDecoder;
@@ -173,6 +175,8 @@ record FileCalls(NacosConfigs configs, ConfigPolls polls, SearchCalls lists, Arc
         if (files.isEmpty()) {
             throw new IllegalArgumentException("the parameter Listening-Configs names no file");
         }
+        files.forEach(file ->
+                call.activity().polls(NameKind.CONFIG, Bytes.utf8(file.id().path()), false));
         return polls.await(
                 caller,
                 client(call),

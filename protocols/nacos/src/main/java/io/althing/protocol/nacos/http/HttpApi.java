@@ -38,6 +38,7 @@ public final class HttpApi {
     private static final int API_STARTS_MAX = 4;
 
     private final NacosAuthenticator authenticator;
+    private final NacosConfigs configs;
     private final TokenCallers passwords;
     private final ResponseBodies bodies;
     private final HttpRouter<NacosRoute> router;
@@ -54,6 +55,7 @@ public final class HttpApi {
             Naming naming,
             Supplier<GrpcLoad> grpc) {
         this.authenticator = authenticator;
+        this.configs = configs;
         this.passwords = new TokenCallers(context.member(), context.authentication("nacos"));
         this.bodies = new ResponseBodies(context.responseMemory());
         var catalog = new ConfigCatalog(configs);
@@ -91,9 +93,10 @@ public final class HttpApi {
         var disconnected = new CompletableFuture<Void>();
         exchange.onDisconnect(() -> disconnected.complete(null));
         try {
-            NacosHttpRequest call = NacosHttpRequest.of(exchange.request(), path, exchange.client(), exchange.route());
+            NacosHttpRequest call = NacosHttpRequest.of(exchange, path);
             if (router.find(call.method(), call.path()) instanceof HttpRouter.Found<NacosRoute> match) {
                 route.set(match.route());
+                HttpActivity.report(match.route(), call, configs);
                 answer = caller(match.route(), call).thenCompose(caller -> {
                     var result = match.route().handler().apply(call, caller);
                     Background.logFailure(disconnected.thenRun(() -> result.cancel(false)));

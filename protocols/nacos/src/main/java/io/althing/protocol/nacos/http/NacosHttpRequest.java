@@ -1,9 +1,11 @@
 package io.althing.protocol.nacos.http;
 
 import io.althing.feature.config.state.model.NamespaceId;
+import io.althing.platform.activity.RequestActivity;
 import io.althing.platform.authentication.TokenCallers;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.ClientRoute;
+import io.althing.platform.endpoint.HttpExchange;
 import io.althing.platform.endpoint.UrlEncoding;
 import io.althing.platform.expansion.Expansion;
 import io.althing.protocol.nacos.config.NacosConfigs;
@@ -39,10 +41,12 @@ record NacosHttpRequest(
         HttpHeaders headers,
         Bytes upload,
         ClientConnection client,
-        ClientRoute route) {
+        ClientRoute route,
+        RequestActivity activity) {
     /// @param path the request's path with the context path `/nacos`
     /// @throws IllegalArgumentException if the URL or the form is not valid
-    static NacosHttpRequest of(FullHttpRequest request, String path, ClientConnection client, ClientRoute route) {
+    static NacosHttpRequest of(HttpExchange exchange, String path) {
+        FullHttpRequest request = exchange.request();
         var url = new QueryStringDecoder(request.uri());
         var parameters = new HashMap<>(UrlEncoding.parameters(url.rawQuery()));
         String type = request.headers().get(HttpHeaderNames.CONTENT_TYPE, "");
@@ -60,7 +64,14 @@ record NacosHttpRequest(
                     parameters.computeIfAbsent(name, _ -> new ArrayList<>()).add(text(value)));
         }
         return new NacosHttpRequest(
-                request.method().name(), path, parameters, request.headers().copy(), upload, client, route);
+                request.method().name(),
+                path,
+                parameters,
+                request.headers().copy(),
+                upload,
+                exchange.client(),
+                exchange.route(),
+                exchange.activity());
     }
 
     private static String text(byte[] value) {

@@ -18,12 +18,16 @@ import com.alibaba.nacos.api.naming.remote.response.SubscribeServiceResponse;
 import com.alibaba.nacos.api.remote.response.ResponseCode;
 import io.althing.feature.registry.state.RegistryOperation;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.activity.NameKind;
+import io.althing.platform.activity.RequestActivity;
+import io.althing.platform.activity.UseType;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.protocol.nacos.connection.Connection;
 import io.althing.protocol.nacos.connection.RequestHandler;
 import io.althing.protocol.nacos.connection.RequestHandler.Call;
 import io.althing.protocol.nacos.connection.Subscriptions;
 import io.althing.store.auth.Caller;
+import io.althing.store.data.Bytes;
 import io.althing.store.memory.HeapShare;
 import java.time.InstantSource;
 import java.util.List;
@@ -50,7 +54,7 @@ public final class NamingRequests implements AutoCloseable {
         this.reader = new ServiceReader(context, clock);
         this.writes = new RegistryWrites(context);
         this.registrations = new Registrations(context, writes);
-        this.subscriptions = new Subscriptions<>(context.member().memory(HeapShare.WATCHES));
+        this.subscriptions = new Subscriptions<>(context.member().memory(HeapShare.WATCHES), NameKind.SERVICE);
     }
 
     public List<RequestHandler<?, ?>> handlers() {
@@ -113,21 +117,43 @@ public final class NamingRequests implements AutoCloseable {
         InstanceRequest request = call.request();
         List<Instance> instances =
                 isRegistration(request.getType()) ? List.of(instance(request.getInstance())) : List.of();
-        return registrations
-                .replace(call.connection(), call.caller(), service(request), instances)
-                .thenApply(_ -> new InstanceResponse(request.getType()));
+        return replace(call, instances).thenApply(_ -> new InstanceResponse(request.getType()));
     }
 
     private CompletableFuture<BatchInstanceResponse> changeInstances(Call<BatchInstanceRequest> call) {
         BatchInstanceRequest request = call.request();
         List<Instance> instances = Objects.requireNonNullElse(request.getInstances(), List.of());
+        return replace(call, instances).thenApply(_ -> new BatchInstanceResponse(request.getType()));
+    }
+
+    /// Replaces the instances of the connection, and reports that it holds them. A client that has
+    /// not named its application is named after the first service that it registers, because Spring
+    /// Cloud registers an application under its own name. Dubbo's interfaces have a colon.
+    private CompletableFuture<?> replace(Call<? extends AbstractNamingRequest> call, List<Instance> instances) {
+        ServiceId service = service(call.request());
+        Bytes name = Bytes.utf8(service.registryName());
+        RequestActivity activity = call.activity();
         return registrations
-                .replace(call.connection(), call.caller(), service(request), instances)
-                .thenApply(_ -> new BatchInstanceResponse(request.getType()));
+                .replace(call.connection(), call.caller(), service, instances)
+                .whenComplete((_, failure) -> {
+                    if (failure != null) {
+                        activity.write(NameKind.SERVICE, name);
+                    } else if (instances.isEmpty()) {
+                        activity.write(NameKind.SERVICE, name);
+                        activity.client().stop(UseType.HOLD, NameKind.SERVICE, name, false);
+                    } else {
+                        call.connection()
+                                .nameApplication(
+                                        activity.client(), service.name().contains(":") ? "" : service.name());
+                        activity.client().start(UseType.HOLD, NameKind.SERVICE, name, false);
+                    }
+                });
     }
 
     private CompletableFuture<InstanceResponse> changePersistent(Call<PersistentInstanceRequest> call) {
         PersistentInstanceRequest request = call.request();
+        UseType type = isRegistration(request.getType()) ? UseType.HOLD : UseType.WRITE;
+        call.activity().uses(type, NameKind.SERVICE, Bytes.utf8(service(request).registryName()), false);
         return changePersistent(
                         call.caller(),
                         service(request),
@@ -146,6 +172,7 @@ public final class NamingRequests implements AutoCloseable {
 
     private CompletableFuture<QueryServiceResponse> query(Call<ServiceQueryRequest> call) {
         ServiceQueryRequest request = call.request();
+        call.activity().read(NameKind.SERVICE, service(request).registryName());
         String clusters = Objects.requireNonNullElse(request.getCluster(), "");
         return reader.instances(
                         call.caller(), call.connection().route(), service(request), clusters, request.isHealthyOnly())
@@ -186,6 +213,7 @@ public final class NamingRequests implements AutoCloseable {
                                 call,
                                 key,
                                 service.registryName() + clusters,
+                                service.registryName(),
                                 () -> reader.follow(
                                         call, service, clusters, snapshot, context.watchExecutor(), remove));
                     }

@@ -48,7 +48,7 @@ public record ServiceId(String namespace, String group, String name) {
     /// Returns the name of this service in the registry. A service in the public namespace and the
     /// default group keeps its plain name, so Consul's clients, DNS and the SDK find it under the
     /// same name.
-    String registryName() {
+    public String registryName() {
         return namespace.equals(Constants.DEFAULT_NAMESPACE_ID) && group.equals(Constants.DEFAULT_GROUP)
                 ? name
                 : String.join(SEPARATOR, namespace, group, name);

@@ -29,6 +29,7 @@ import io.althing.node.Outcome;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.SoloMember;
 import io.althing.platform.TestOptions;
+import io.althing.platform.activity.RequestActivity;
 import io.althing.platform.endpoint.CertificateUser;
 import io.althing.platform.endpoint.ClientRoute;
 import io.althing.protocol.nacos.config.ConfigRequests;
@@ -100,7 +101,8 @@ class RequestsTest {
             Connection connection, List<RequestHandler<?, ?>> handlers, Caller caller, Request request)
             throws Exception {
         var handler = handler(handlers, request.getClass());
-        return await(handler.respond().apply(new RequestHandler.Call<>(connection, caller, request)));
+        return await(
+                handler.respond().apply(new RequestHandler.Call<>(connection, caller, request, RequestActivity.NONE)));
     }
 
     @SuppressWarnings("unchecked") // the handler of this type
@@ -349,7 +351,8 @@ class RequestsTest {
         List<CompletableFuture<?>> running = new ArrayList<>();
         for (int i = 0; i <= Subscriptions.MAX; i++) {
             var request = new InstanceRequest("", "web" + i, "", NamingRemoteConstants.REGISTER_INSTANCE, instance());
-            running.add(handler.respond().apply(new RequestHandler.Call<>(connection, ROOT, request)));
+            running.add(handler.respond()
+                    .apply(new RequestHandler.Call<>(connection, ROOT, request, RequestActivity.NONE)));
             if (i % 500 == 0) {
                 await(CompletableFuture.allOf(running.toArray(CompletableFuture<?>[]::new)));
                 running.clear();

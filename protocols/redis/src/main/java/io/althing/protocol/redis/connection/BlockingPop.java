@@ -6,7 +6,11 @@ import io.althing.feature.redis.state.command.RedisReplies;
 import io.althing.feature.redis.state.command.RedisWords;
 import io.althing.feature.redis.state.data.RedisKey;
 import io.althing.feature.redis.state.reply.RedisReply;
+import io.althing.platform.activity.NameKind;
+import io.althing.platform.activity.OpenUse;
+import io.althing.platform.activity.UseType;
 import io.althing.protocol.redis.connection.PlannedReply.Known;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -26,6 +30,7 @@ final class BlockingPop {
     private final long startNanos = System.nanoTime();
     private final long timeoutNanos;
     private @Nullable CompletableFuture<Boolean> push;
+    private final List<OpenUse> follows = new ArrayList<>();
     private boolean isAbandoned;
 
     BlockingPop(RedisSession session, RedisConnection connection, RedisWords words) {
@@ -51,6 +56,11 @@ final class BlockingPop {
                         .map(name -> RedisKey.of(session.database, name))
                         .toList());
         push = next;
+        if (follows.isEmpty()) {
+            RedisCommands.of(words, session.featureLevel()).keysOf(words).stream()
+                    .map(key -> session.client.activity().open(UseType.FOLLOW, NameKind.REDIS_KEY, key, false))
+                    .forEach(follows::add);
+        }
         var pop = new PlannedReply.Awaited(
                 RedisOperation.Execute.of(session.database, words, session.rights()),
                 // Inside a transaction, the commands that move an element have another kind of null.
@@ -78,6 +88,7 @@ final class BlockingPop {
     /// Cancels the wait, so that no element is popped for a connection that is closing.
     void abandon() {
         isAbandoned = true;
+        follows.forEach(OpenUse::close);
         if (push != null) {
             push.complete(false);
         }

@@ -13,6 +13,9 @@ import io.althing.feature.redis.state.data.RedisDatabase;
 import io.althing.feature.redis.state.data.RedisRights;
 import io.althing.feature.redis.state.data.RedisTables;
 import io.althing.feature.redis.state.reply.RedisReply;
+import io.althing.platform.activity.NameKind;
+import io.althing.platform.activity.OpenUse;
+import io.althing.platform.activity.UseType;
 import io.althing.platform.error.RequestException;
 import io.althing.platform.read.ReadPermission;
 import io.althing.platform.usage.WatchCounter;
@@ -25,6 +28,8 @@ import io.althing.store.module.KeyspaceView;
 import io.althing.store.share.FairShares;
 import io.althing.store.share.FairSlots;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +73,7 @@ final class ChannelSubscriptions implements ChannelHub.Receiver {
     /// The subscriptions, each with the revision at which it began.
     private final Map<Interest, Long> revisions = new LinkedHashMap<>();
 
+    private final Map<Interest, OpenUse> follows = new HashMap<>();
     private long nameBytes;
     private int patterns;
     private boolean isClosed;
@@ -149,10 +155,23 @@ final class ChannelSubscriptions implements ChannelHub.Receiver {
             if (!isClosed && revisions.putIfAbsent(interest, revision) == null) {
                 account(interest, 1);
                 hub.add(interest, this);
+                follows.put(interest, report(interest));
             }
             confirmations.add(List.of(text(command), bulk(interest.name()), integer(count())));
         }
         return new PlannedReply.Pushed(confirmations);
+    }
+
+    /// Reports a subscription. A pattern counts as the prefix before its first special character.
+    private OpenUse report(Interest interest) {
+        byte[] name = interest.name().array();
+        int end = interest.isPattern() ? 0 : name.length;
+        while (end < name.length && "*?[\\".indexOf(name[end]) < 0) {
+            end++;
+        }
+        return session.client
+                .activity()
+                .open(UseType.FOLLOW, NameKind.REDIS_CHANNEL, Bytes.wrap(Arrays.copyOf(name, end)), end < name.length);
     }
 
     private void reserve(List<Interest> added) {
@@ -207,6 +226,7 @@ final class ChannelSubscriptions implements ChannelHub.Receiver {
             account(interest, -1);
             counter.remove();
             hub.remove(interest, this);
+            Objects.requireNonNull(follows.remove(interest)).close();
         }
     }
 

@@ -114,6 +114,7 @@ record ClientCommands(RedisSession session) {
         }
         session.isResp3 = version == 3;
         session.name = name;
+        introduce();
         return map(Stream.of(
                         List.of(text("server"), text("redis")),
                         List.of(text("version"), text(ServerCommands.VERSION)),
@@ -156,7 +157,14 @@ record ClientCommands(RedisSession session) {
             }
             default -> throw words.unknownSubcommand("ID, INFO, LIST, GETNAME, SETNAME, SETINFO, TRACKING and CACHING");
         }
+        introduce();
         return OK;
+    }
+
+    /// Passes what the client has said about itself to the views of who uses what.
+    private void introduce() {
+        session.client.activity().application(session.name);
+        session.client.activity().library((session.library + " " + session.libraryVersion).strip());
     }
 
     private RedisReply describe(String subcommand) {

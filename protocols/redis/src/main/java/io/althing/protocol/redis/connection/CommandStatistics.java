@@ -43,8 +43,7 @@ final class CommandStatistics {
     void count(String name, long nanos, RedisReply reply) {
         if (reply instanceof RedisReply.Failure(var text)) {
             errors.increment();
-            Matcher start = ERROR_CODE.matcher(text);
-            String code = start.lookingAt() ? start.group() : "ERR";
+            String code = codeOf(text);
             if (errorsByCode.size() < ERROR_CODES_MAX || errorsByCode.containsKey(code)) {
                 errorsByCode.computeIfAbsent(code, _ -> new LongAdder()).increment();
             }
@@ -60,6 +59,12 @@ final class CommandStatistics {
         calls.count.increment();
         calls.nanos.add(nanos);
         calls.failed.add(reply instanceof RedisReply.Failure ? 1 : 0);
+    }
+
+    /// Returns the code with which the text of an error begins, such as `WRONGTYPE`.
+    static String codeOf(String error) {
+        Matcher start = ERROR_CODE.matcher(error);
+        return start.lookingAt() ? start.group() : "ERR";
     }
 
     /// Takes a sample for the current rates, if the last one is a second old. Only one thread may

@@ -67,8 +67,8 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
 
     private final ArrayDeque<RedisWords> waiting = new ArrayDeque<>();
     private final ArrayDeque<PlannedReply> group = new ArrayDeque<>();
-    /// The names of the commands in `group`, in the same order.
-    private final ArrayDeque<String> names = new ArrayDeque<>();
+    /// The commands of the replies in `group`, in the same order.
+    private final ArrayDeque<RedisWords> commands = new ArrayDeque<>();
 
     private long groupStartNanos;
     private long waitingBytes;
@@ -100,6 +100,7 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
             // Free the queue now. A pending login or write can keep this object alive after the server stops
             // counting its memory.
             waiting.clear();
+            commands.clear();
         });
     }
 
@@ -187,8 +188,11 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void count(RedisReply reply) {
-        environment.statistics.count(
-                Objects.requireNonNullElse(names.poll(), ""), System.nanoTime() - groupStartNanos, reply);
+        RedisWords words = commands.poll();
+        environment.statistics.count(words == null ? "" : words.name(), System.nanoTime() - groupStartNanos, reply);
+        if (words != null) {
+            new CommandActivity(words).report(session, groupStartNanos, reply);
+        }
     }
 
     /// Returns whether the next reply is ready. A ready reply is written even if the client does
@@ -221,7 +225,7 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
             groupBytes = bytes;
             waitingBytes -= RedisSession.sizeOf(waiting.remove());
             environment.statistics.commands.increment();
-            names.add(words.name());
+            commands.add(words);
             group.add(RedisSession.orError(() -> session.plan(words)));
             if (environment.isDraining) {
                 closeAfterReplies();

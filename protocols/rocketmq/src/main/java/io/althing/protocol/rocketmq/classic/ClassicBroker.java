@@ -74,6 +74,7 @@ public final class ClassicBroker {
 
     CompletableFuture<RemotingReply> serve(ClassicCall call) {
         var type = RemotingRequest.of(call.request().code());
+        call.activity().operation(type.name());
         return switch (type) {
             case ROUTE -> nameServer.route(call);
             case CLUSTERS -> nameServer.clusters(call);

@@ -7,13 +7,14 @@ import io.althing.feature.messaging.state.model.MessagingRefusal;
 import io.althing.feature.messaging.state.model.QueueState;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;
+import io.althing.platform.activity.RequestActivity;
 import io.althing.platform.read.ReadPermission;
 import io.althing.protocol.rocketmq.remoting.ClassicNames;
 import io.althing.protocol.rocketmq.remoting.RemotingFrame;
 import io.althing.store.auth.Caller;
 
 /// A request of a classic client, together with its caller and its connection.
-record ClassicCall(RemotingFrame request, Caller caller, ClassicConnection connection) {
+record ClassicCall(RemotingFrame request, Caller caller, ClassicConnection connection, RequestActivity activity) {
     /// Returns the permission needed to read a topic. The retry topic of a group may also be read
     /// by anyone who may consume as that group.
     static ReadPermission toRead(String topic) {

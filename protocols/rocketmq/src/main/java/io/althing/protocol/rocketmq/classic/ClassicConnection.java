@@ -5,6 +5,7 @@ import io.althing.feature.messaging.service.ConsumerLease;
 import io.althing.feature.messaging.service.MessagingAccess;
 import io.althing.node.WriteSource;
 import io.althing.node.transport.Channels;
+import io.althing.platform.activity.RequestActivity;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.ClientRoute;
@@ -18,6 +19,7 @@ import io.althing.protocol.rocketmq.remoting.RemotingFrame;
 import io.althing.protocol.rocketmq.remoting.RemotingReply;
 import io.althing.protocol.rocketmq.remoting.RemotingRequest;
 import io.althing.protocol.rocketmq.remoting.RemotingResult;
+import io.althing.store.auth.Caller;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.Limit;
 import io.althing.store.memory.HeapShare;
@@ -66,6 +68,7 @@ final class ClassicConnection extends SimpleChannelInboundHandler<RemotingFrame>
     final Set<WaitingCall<?>> waitingPulls = ConcurrentHashMap.newKeySet();
     final ConsumerLease lease;
     final Executor inOrder;
+    final ClassicActivity activity;
 
     /// Forwards replies to this client. It is null until a producer waits for a reply. Accessed
     /// only on [#inOrder].
@@ -92,6 +95,7 @@ final class ClassicConnection extends SimpleChannelInboundHandler<RemotingFrame>
         this.broker = broker;
         this.client = client;
         this.channel = channel;
+        this.activity = new ClassicActivity(client.activity());
         this.inOrder = MoreExecutors.newSequentialExecutor(broker.context.blockingExecutor());
         this.lease = MessagingAccess.of(broker.context).consumers().newLease();
         broker.connections.add(this);
@@ -161,9 +165,10 @@ final class ClassicConnection extends SimpleChannelInboundHandler<RemotingFrame>
         }
         long startNanos = System.nanoTime();
         MemoryLease memory = broker.context.responseMemory().open(client.meter().userName());
+        RequestActivity reported = activity.begin(request);
         WriteSource.run(
                 this,
-                () -> Background.logFailure(begin(request)
+                () -> Background.logFailure(begin(request, reported)
                         .thenApply(reply -> reserved(reply, memory))
                         .exceptionally(failure -> {
                             if (RequestErrors.kindOf(failure) == ErrorKind.PERMISSION_DENIED) {
@@ -171,6 +176,7 @@ final class ClassicConnection extends SimpleChannelInboundHandler<RemotingFrame>
                             }
                             return RemotingResult.replyTo(failure);
                         })
+                        .whenComplete((reply, _) -> ClassicActivity.end(reported, request, reply.result()))
                         .thenAcceptAsync(reply -> respond(request, heldBytes, reply), channel.eventLoop())
                         .whenComplete((_, _) -> memory.close())));
         if (System.nanoTime() - startNanos > TURN_NANOS) {
@@ -189,14 +195,16 @@ final class ClassicConnection extends SimpleChannelInboundHandler<RemotingFrame>
         return reply;
     }
 
-    private CompletableFuture<RemotingReply> begin(RemotingFrame request) {
+    private CompletableFuture<RemotingReply> begin(RemotingFrame request, RequestActivity reported) {
         try {
             for (long nanos = client.meter().pauseNanos();
                     nanos > 0 && channel.isActive();
                     nanos = client.meter().pauseNanos()) {
                 LockSupport.parkNanos(nanos);
             }
-            return broker.serve(new ClassicCall(request, broker.authenticator.require(request, client), this));
+            Caller caller = broker.authenticator.require(request, client);
+            reported.user(caller);
+            return broker.serve(new ClassicCall(request, caller, this, reported));
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -47,6 +47,7 @@ final class ClassicGroups {
             // Skip the producer group that every RocketMQ client creates for its internal use.
             if (!group.equals("CLIENT_INNER_PRODUCER")) {
                 ClassicProducer.register(call, group, access);
+                call.connection().activity.addGroup(group);
             }
         }
         var consumers = RemotingJson.objects(body, "consumerDataSet");
@@ -84,6 +85,7 @@ final class ClassicGroups {
         if (!access.may(call.caller(), ClassicCall.toConsumeAs(group))) {
             return CompletableFuture.failedFuture(RequestErrors.of(Failure.PERMISSION_DENIED));
         }
+        call.connection().activity.addGroup(group);
         GroupSession session = session(call, group, client);
         session.isBroadcasting = member.isBroadcasting();
         session.want(wanted);

@@ -10,6 +10,7 @@ import io.althing.feature.messaging.state.model.QueueState;
 import io.althing.feature.messaging.state.model.StoredMessage;
 import io.althing.node.metrics.WaitingCallMetrics;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.activity.NameKind;
 import io.althing.platform.read.Consistency;
 import io.althing.platform.read.Observed;
 import io.althing.platform.read.Observer;
@@ -63,6 +64,11 @@ final class ClassicPulls {
         var request = call.request();
         int flags = request.integer("sysFlag", 0);
         String topic = ClassicNames.topic(request);
+        call.activity().waits();
+        call.connection().activity.addGroup(request.text("consumerGroup", ""));
+        if (ClassicNames.groupOfRetries(topic) == null) {
+            call.activity().read(NameKind.TOPIC, topic);
+        }
         int queue = request.integer("queueId");
         GroupSession session = call.connection().groups.get(request.text("consumerGroup"));
         checkBroadcasting(request, session);

@@ -6,6 +6,7 @@ import io.althing.feature.messaging.state.MessagingReader;
 import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.MessageQuery;
 import io.althing.feature.messaging.state.model.StoredMessage;
+import io.althing.platform.activity.NameKind;
 import io.althing.platform.read.ReadPermission;
 import io.althing.protocol.rocketmq.remoting.ClassicMessages;
 import io.althing.protocol.rocketmq.remoting.ClassicNames;
@@ -38,6 +39,7 @@ record ClassicSearches(MessagingAccess access, BrokerAddresses addresses) {
     CompletableFuture<RemotingReply> find(ClassicCall call) {
         var request = call.request();
         String topic = ClassicNames.topic(request);
+        call.activity().read(NameKind.TOPIC, topic);
         String indexType = request.text("indexType", "K");
         if (!List.of("", "K", "U").contains(indexType)) {
             throw RemotingResult.UNSUPPORTED.because("messages are found by key or by id, but not by tag");

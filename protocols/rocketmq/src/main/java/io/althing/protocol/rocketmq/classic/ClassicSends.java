@@ -18,6 +18,7 @@ import io.althing.node.ClockStatus;
 import io.althing.node.Member;
 import io.althing.node.transport.NettyChannels;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.activity.NameKind;
 import io.althing.platform.error.RequestErrors;
 import io.althing.protocol.rocketmq.remoting.ClassicMessages;
 import io.althing.protocol.rocketmq.remoting.ClassicMessages.Sent;
@@ -88,7 +89,9 @@ final class ClassicSends {
             fields.put("queueId", "0");
             request = request.withFields(fields);
         }
-        var call = new ClassicCall(request, given.caller(), given.connection());
+        var call = new ClassicCall(request, given.caller(), given.connection(), given.activity());
+        call.connection().activity.addGroup(request.text("producerGroup", ""));
+        call.activity().write(NameKind.TOPIC, topic);
         String group = ClassicNames.groupOfRetries(topic);
         var permission = group == null ? MessagingAccess.toSend(topic) : ClassicCall.toConsumeAs(group);
         if (!access.may(call.caller(), permission)) {

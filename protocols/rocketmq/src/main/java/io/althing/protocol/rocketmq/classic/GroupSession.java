@@ -6,17 +6,21 @@ import io.althing.feature.messaging.state.MessagingRequest;
 import io.althing.feature.messaging.state.OffsetReader;
 import io.althing.feature.messaging.state.entry.MessagingTables.QueueKey;
 import io.althing.feature.messaging.state.filter.MessageFilter;
+import io.althing.platform.activity.NameKind;
+import io.althing.platform.activity.OpenUse;
 import io.althing.platform.read.Consistency;
 import io.althing.platform.read.Observed;
 import io.althing.platform.read.Observer;
 import io.althing.platform.read.StateAccess;
 import io.althing.platform.read.Subscription;
+import io.althing.protocol.rocketmq.remoting.ClassicNames;
 import io.althing.protocol.rocketmq.remoting.RemotingJson;
 import io.althing.protocol.rocketmq.remoting.RemotingRequest;
 import io.althing.protocol.rocketmq.remoting.RemotingResult;
 import io.althing.store.data.Bytes;
 import io.althing.store.module.KeyspaceView;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -95,6 +99,7 @@ final class GroupSession {
     private final Map<QueueKey, Long> moves = new ConcurrentHashMap<>();
 
     private final Subscription changes;
+    private final List<OpenUse> follows = new ArrayList<>();
     private volatile Map<String, Wanted> wanted = Map.of();
     private volatile boolean hasEnded;
     private int members = List.of().hashCode();
@@ -141,7 +146,11 @@ final class GroupSession {
     }
 
     void want(Map<String, Wanted> byTopic) {
+        boolean isChanged = !byTopic.keySet().equals(wanted.keySet());
         wanted = Map.copyOf(byTopic);
+        if (isChanged) {
+            report(byTopic.keySet());
+        }
         keep(SESSION_BYTES
                 + byTopic.entrySet().stream()
                         .mapToLong(each -> TOPIC_BYTES
@@ -149,6 +158,20 @@ final class GroupSession {
                                         * (each.getKey().length()
                                                 + each.getValue().filter().length()))
                         .sum());
+    }
+
+    /// Replaces what the views of who uses what show for this consumer.
+    private synchronized void report(Set<String> topics) {
+        follows.forEach(OpenUse::close);
+        follows.clear();
+        for (String topic : topics) {
+            if (ClassicNames.groupOfRetries(topic) == null) {
+                follows.add(connection.activity.follow(NameKind.TOPIC, topic));
+            }
+        }
+        if (!topics.isEmpty()) {
+            follows.add(connection.activity.follow(NameKind.GROUP, group));
+        }
     }
 
     private synchronized void keep(long bytes) {
@@ -190,6 +213,7 @@ final class GroupSession {
 
     void close() {
         changes.close();
+        report(Set.of());
         keep(0);
     }
 }

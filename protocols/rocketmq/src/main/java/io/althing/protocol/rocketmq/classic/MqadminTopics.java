@@ -11,6 +11,7 @@ import io.althing.feature.messaging.state.model.MessagingRefusal;
 import io.althing.feature.messaging.state.model.QueueState;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;
+import io.althing.platform.activity.NameKind;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.read.ReadPermission;
 import io.althing.platform.state.Page;
@@ -49,6 +50,7 @@ record MqadminTopics(MessagingAccess access) {
     CompletableFuture<RemotingReply> save(ClassicCall call) {
         var request = call.request();
         String name = ClassicNames.topic(request);
+        call.activity().write(NameKind.TOPIC, name);
         int queues = request.integer("writeQueueNums");
         var permission = ReadPermission.toWrite(MessagingNames.permissionOfSettings(name));
         Topic known = access.read(call.caller(), permission, reader -> Optional.ofNullable(reader.topic(name)))
@@ -90,6 +92,7 @@ record MqadminTopics(MessagingAccess access) {
     /// broker and at the name server. With a group they also delete its retry and dead-letter
     /// topics, which may not exist.
     CompletableFuture<RemotingReply> delete(ClassicCall call) {
+        call.activity().write(NameKind.TOPIC, ClassicNames.topic(call.request()));
         var delete = new MessagingOperation.DeleteTopic(ClassicNames.topic(call.request()));
         return unlessMissing(access.send(call.caller(), delete), MessagingRefusal.NO_SUCH_TOPIC);
     }

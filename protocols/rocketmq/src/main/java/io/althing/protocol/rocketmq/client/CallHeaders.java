@@ -17,18 +17,22 @@ import org.jspecify.annotations.Nullable;
 
 /// The headers of a gRPC request that identify its client. A missing value is an empty string.
 ///
+/// @param library the language and the version of the client
 /// @param certificateUser the user named in the certificate of the connection
 /// @param address the client's address; null if the transport has none
 record CallHeaders(
         String clientId,
         String authorization,
         String dateTime,
+        String library,
         CertificateUser certificateUser,
         @Nullable SocketAddress address) {
     private static final Context.Key<CallHeaders> CURRENT = Context.key("rocketmq-headers");
     private static final Metadata.Key<String> CLIENT_ID = key("x-mq-client-id");
     private static final Metadata.Key<String> AUTHORIZATION = key("authorization");
     private static final Metadata.Key<String> DATE_TIME = key("x-mq-date-time");
+    private static final Metadata.Key<String> LANGUAGE = key("x-mq-language");
+    private static final Metadata.Key<String> VERSION = key("x-mq-client-version");
     private static final Metadata.Key<String> NAMESPACE = key("x-mq-namespace");
 
     private static Metadata.Key<String> key(String name) {
@@ -51,6 +55,7 @@ record CallHeaders(
                     text(headers.get(CLIENT_ID)),
                     text(headers.get(AUTHORIZATION)),
                     text(headers.get(DATE_TIME)),
+                    ("RocketMQ " + text(headers.get(LANGUAGE)) + " " + text(headers.get(VERSION))).strip(),
                     Objects.requireNonNullElse(
                             call.getAttributes().get(AuthenticationInterceptor.CERTIFICATE_USER), CertificateUser.NONE),
                     call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));

@@ -47,6 +47,7 @@ public record RocketMqAuthenticator(Member member, ClientAuthentication authenti
     /// @throws RequestException if the user has exceeded a limit
     public ClientCall current() {
         var headers = CallHeaders.current();
+        UsageInterceptor.currentActivity().client().library(headers.library());
         if (headers.clientId().isEmpty()) {
             throw new StatusException(Code.CLIENT_ID_REQUIRED, "the header x-mq-client-id is missing");
         }

@@ -10,7 +10,10 @@ import io.althing.feature.messaging.state.filter.MessageFilter;
 import io.althing.feature.messaging.state.model.StoredMessage;
 import io.althing.node.metrics.WaitingCallMetrics;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.activity.NameKind;
+import io.althing.platform.activity.RequestActivity;
 import io.althing.platform.concurrent.Background;
+import io.althing.platform.usage.UsageInterceptor;
 import io.althing.platform.waiting.WaitingCall;
 import io.althing.protocol.rocketmq.client.ClientCall;
 import io.althing.protocol.rocketmq.wire.CountedFailures;
@@ -19,6 +22,7 @@ import io.althing.protocol.rocketmq.wire.ResourceNames;
 import io.althing.protocol.rocketmq.wire.StatusException;
 import io.althing.protocol.rocketmq.wire.Statuses;
 import io.althing.protocol.rocketmq.wire.WireTimes;
+import io.althing.store.data.Bytes;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
@@ -56,6 +60,7 @@ public final class PullRequests {
         private final String topic;
         private final MessageFilter filter;
         private final WaitingCall<Page> waiting;
+        private final RequestActivity activity = UsageInterceptor.currentActivity();
 
         Pull(ClientCall client, PullMessageRequest request, ServerCallStreamObserver<PullMessageResponse> call) {
             this.client = client;
@@ -68,6 +73,8 @@ public final class PullRequests {
         }
 
         void start() {
+            activity.client().application(request.getGroup().getName());
+            activity.polls(NameKind.TOPIC, Bytes.utf8(topic), false);
             long waitMillis = Math.clamp(WireTimes.millis(request.getLongPollingTimeout()), 0, POLLING_MILLIS_MAX);
             Background.logFailure(access.read(client.caller(), MessagingAccess.toRead(topic), this::page)
                     .whenComplete((page, failure) -> {
@@ -131,7 +138,7 @@ public final class PullRequests {
         @Override
         public void onError(Throwable cause) {
             call.onNext(PullMessageResponse.newBuilder()
-                    .setStatus(failures.statusOf(cause))
+                    .setStatus(failures.statusOf(cause, activity))
                     .build());
             call.onCompleted();
         }

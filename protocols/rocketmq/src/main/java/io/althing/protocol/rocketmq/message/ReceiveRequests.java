@@ -13,6 +13,8 @@ import io.althing.feature.messaging.state.MessagingOperation.Take;
 import io.althing.feature.messaging.state.filter.MessageFilter;
 import io.althing.feature.messaging.state.model.Delivery;
 import io.althing.feature.messaging.state.model.MessagingNames;
+import io.althing.platform.activity.NameKind;
+import io.althing.platform.activity.RequestActivity;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.usage.UsageInterceptor;
 import io.althing.protocol.rocketmq.client.ClientCall;
@@ -25,6 +27,7 @@ import io.althing.protocol.rocketmq.wire.ResourceNames;
 import io.althing.protocol.rocketmq.wire.StatusException;
 import io.althing.protocol.rocketmq.wire.Statuses;
 import io.althing.protocol.rocketmq.wire.WireTimes;
+import io.althing.store.data.Bytes;
 import io.althing.store.data.Limit;
 import io.althing.store.memory.MemoryLease;
 import io.althing.store.memory.MemoryPool;
@@ -73,6 +76,11 @@ public record ReceiveRequests(
             ClientCall client, ReceiveMessageRequest request, ServerCallStreamObserver<ReceiveMessageResponse> call) {
         String topic = ResourceNames.topic(request.getMessageQueue().getTopic());
         String group = ResourceNames.group(request.getGroup());
+        RequestActivity activity = UsageInterceptor.currentActivity();
+        // RocketMQ's clients do not name their application, so the group stands for it.
+        activity.client().application(group);
+        activity.polls(NameKind.TOPIC, Bytes.utf8(topic), false);
+        activity.polls(NameKind.GROUP, Bytes.utf8(group), false);
         var abandoned = new CompletableFuture<Void>();
         var memory = responseMemory.open(client.caller());
         long waitMillis = waitMillis(request);
@@ -103,7 +111,7 @@ public record ReceiveRequests(
         Consumer<Throwable> refusals = UsageInterceptor.refusalListener();
         taken.thenAccept(delivery -> respond(request, delivery, memory, call)).exceptionally(failure -> {
             refusals.accept(failure);
-            respond(failures.statusOf(failure), call);
+            respond(failures.statusOf(failure, activity), call);
             return null;
         });
     }

@@ -2,6 +2,7 @@ package io.althing.protocol.rocketmq.wire;
 
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.Status;
+import io.althing.platform.activity.RequestActivity;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
@@ -14,10 +15,16 @@ public final class CountedFailures {
 
     private final LongAdder errors = new LongAdder();
 
-    public Status statusOf(Throwable failure) {
+    /// Also reports the failure to the views of who uses what.
+    public Status statusOf(Throwable failure, RequestActivity activity) {
         Status status = Statuses.of(failure);
         if (SERVER_ERRORS.contains(status.getCode())) {
             errors.increment();
+        }
+        if (status.getCode() == Code.FORBIDDEN || status.getCode() == Code.UNAUTHORIZED) {
+            activity.refuse(status.getCode().name());
+        } else {
+            activity.fail(status.getCode().name());
         }
         return status;
     }

@@ -4,13 +4,18 @@ import io.althing.feature.transactions.state.model.BranchCall;
 import io.althing.node.metrics.LogThrottle;
 import io.althing.node.transport.Channels;
 import io.althing.node.transport.NettyChannels;
+import io.althing.platform.activity.NameKind;
+import io.althing.platform.activity.RequestActivity;
+import io.althing.platform.activity.UseType;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.ScopeHandler;
+import io.althing.platform.error.RequestErrors;
 import io.althing.protocol.seata.transaction.Client;
 import io.althing.protocol.seata.wire.Frame;
 import io.althing.protocol.seata.wire.ResourceUnregistration;
 import io.althing.store.auth.Caller;
+import io.althing.store.data.Bytes;
 import io.althing.store.data.Limit;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -33,7 +38,11 @@ import org.apache.seata.core.protocol.MergedWarpMessage;
 import org.apache.seata.core.protocol.RegisterRMRequest;
 import org.apache.seata.core.protocol.RegisterRMResponse;
 import org.apache.seata.core.protocol.RegisterTMResponse;
+import org.apache.seata.core.protocol.ResultCode;
 import org.apache.seata.core.protocol.transaction.AbstractBranchEndResponse;
+import org.apache.seata.core.protocol.transaction.AbstractTransactionResponse;
+import org.apache.seata.core.protocol.transaction.BranchRegisterRequest;
+import org.apache.seata.core.protocol.transaction.GlobalLockQueryRequest;
 import org.jspecify.annotations.Nullable;
 
 /// Handles one connection of a Seata client. The client first registers its application. Then it
@@ -116,6 +125,8 @@ public final class ClientConnectionHandler extends SimpleChannelInboundHandler<F
         response.setIdentified(refusal == null);
         if (response.isIdentified()) {
             client.meter().admit(environment.authenticator().of(client));
+            client.activity().application(registration.getApplicationId());
+            client.activity().library("Seata " + registration.getVersion());
             long heldBytes = bytesOf(application) + bytesOf(serviceGroup);
             application = registration.getApplicationId();
             serviceGroup = String.valueOf(registration.getTransactionServiceGroup());
@@ -123,7 +134,17 @@ public final class ClientConnectionHandler extends SimpleChannelInboundHandler<F
             if (registration instanceof RegisterRMRequest request && request.getResourceIds() != null) {
                 addResources(List.of(request.getResourceIds().split(",", RESOURCES_MAX + 1)));
             }
-        } else if (isLogged("refused")) {
+        } else {
+            refused(registration, refusal);
+        }
+        write(new Frame(Frame.Type.RESPONSE, id, response));
+    }
+
+    private void refused(AbstractIdentifyRequest registration, @Nullable String refusal) {
+        RequestActivity activity = client.activity().begin("registration");
+        activity.application(registration.getApplicationId());
+        activity.refuse("UNAUTHENTICATED");
+        if (isLogged("refused")) {
             LOG.log(
                     System.Logger.Level.WARNING,
                     "event=seata_client_refused address={0} application=\"{1}\" reason=\"{2}\"",
@@ -131,7 +152,6 @@ public final class ClientConnectionHandler extends SimpleChannelInboundHandler<F
                     registration.getApplicationId(),
                     refusal);
         }
-        write(new Frame(Frame.Type.RESPONSE, id, response));
     }
 
     /// Stops calling this client for some of its resources. A call that it has already received for
@@ -144,6 +164,7 @@ public final class ClientConnectionHandler extends SimpleChannelInboundHandler<F
         for (String name : names.split(",", RESOURCES_MAX + 1)) {
             if (resources.remove(name)) {
                 environment.participants().remove(this, name);
+                client.activity().stop(UseType.HOLD, NameKind.DATABASE, Bytes.utf8(name), false);
                 ScopeHandler.scopeOf(channel).memory().hold(-RESOURCE_BYTES - bytesOf(name));
             }
         }
@@ -166,6 +187,9 @@ public final class ClientConnectionHandler extends SimpleChannelInboundHandler<F
                     + " resources, with names of at most " + BranchCall.TARGET_LENGTH_MAX + " characters");
         }
         environment.participants().add(this, names);
+        names.stream()
+                .filter(name -> !name.isEmpty())
+                .forEach(name -> client.activity().start(UseType.HOLD, NameKind.DATABASE, Bytes.utf8(name), false));
     }
 
     private CompletableFuture<? extends AbstractResultMessage> respond(AbstractMessage request) {
@@ -188,12 +212,25 @@ public final class ClientConnectionHandler extends SimpleChannelInboundHandler<F
     }
 
     private CompletableFuture<? extends AbstractResultMessage> execute(Client sender, AbstractMessage request) {
-        return environment.transactions().respond(sender, request).thenApply(response -> {
-            // Seata has no code for a missing permission, so only the text shows it.
-            if (String.valueOf(response.getMsg()).contains("permission denied")) {
+        RequestActivity activity = client.activity().begin(request.getClass().getSimpleName());
+        // A query of locks is a subclass of the registration of a branch.
+        if (request instanceof BranchRegisterRequest branch && branch.getResourceId() != null) {
+            UseType type = request instanceof GlobalLockQueryRequest ? UseType.READ : UseType.WRITE;
+            activity.uses(type, NameKind.DATABASE, Bytes.utf8(branch.getResourceId()), false);
+        }
+        return environment.transactions().respond(sender, request).whenComplete((response, failure) -> {
+            if (failure != null) {
+                activity.fail(RequestErrors.kindOf(failure).name());
+            } else if (String.valueOf(response.getMsg()).contains("permission denied")) {
+                // Seata has no code for a missing permission, so only the text shows it.
                 client.refused("seata " + request.getClass().getSimpleName());
+                activity.refuse("PERMISSION_DENIED");
+            } else if (response.getResultCode() == ResultCode.Failed
+                    && response instanceof AbstractTransactionResponse failed) {
+                activity.fail(String.valueOf(failed.getTransactionExceptionCode()));
+            } else {
+                activity.end();
             }
-            return response;
         });
     }
 

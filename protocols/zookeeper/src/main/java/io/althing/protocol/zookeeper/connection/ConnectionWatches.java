@@ -3,6 +3,7 @@ package io.althing.protocol.zookeeper.connection;
 import io.althing.feature.zookeeper.state.Znode;
 import io.althing.feature.zookeeper.state.ZnodeTree;
 import io.althing.feature.zookeeper.state.ZooKeeperError;
+import io.althing.platform.endpoint.ClientConnection;
 import io.althing.protocol.zookeeper.watch.WatchMode;
 import io.althing.protocol.zookeeper.watch.WatchNotification;
 import io.althing.protocol.zookeeper.watch.WatchSet;
@@ -46,9 +47,11 @@ final class ConnectionWatches {
     private final Credentials credentials;
     private final WatchSet watches;
 
-    /// @param client the client's address, for the log
     ConnectionWatches(
-            ConnectionEnvironment environment, SessionConnection connection, Credentials credentials, String client) {
+            ConnectionEnvironment environment,
+            SessionConnection connection,
+            Credentials credentials,
+            ClientConnection client) {
         this.environment = environment;
         this.connection = connection;
         this.credentials = credentials;

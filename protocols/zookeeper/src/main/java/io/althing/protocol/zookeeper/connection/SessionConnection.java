@@ -81,7 +81,7 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
                 client.address(),
                 environment.authentication().caller(null, client.certificateUser()),
                 channel.pipeline().get(SslHandler.class));
-        this.watches = new ConnectionWatches(environment, this, credentials, client.address());
+        this.watches = new ConnectionWatches(environment, this, credentials, client);
         this.reads = new ReadRequests(credentials, watches);
         this.treeReads = new TreeReads(environment, this, watches.set(), requests, channel);
         this.client = client;
@@ -351,6 +351,7 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
     void closeUnserved() {
         if (!isClosed) {
             environment.counts().unavailable();
+            new SessionActivity(client.activity()).unserved();
             environment.traffic().count(TrafficCounts.Event.CONNECTION_DROP_COUNT, 1);
             environment
                     .traffic()
@@ -377,6 +378,7 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
         if (response.error() == ZooKeeperError.NO_AUTH.code()) {
             client.refused("zookeeper opcode " + request.type());
         }
+        new SessionActivity(client.activity()).answered(request, response.error());
         long shown = zxid == 0 ? treeReads.zxid() : zxid;
         environment.traffic().responded(response, isOpen());
         write(environment.encoder().response(request.xid(), shown, response));

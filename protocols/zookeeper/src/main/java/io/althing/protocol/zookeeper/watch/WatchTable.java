@@ -122,6 +122,7 @@ public final class WatchTable {
             }
         }
         watches.modes.put(path, (byte) (before | mode));
+        watches.report(path, before, before | mode);
         if (before == 0) {
             count.incrementAndGet();
             register(watches, path);
@@ -161,6 +162,7 @@ public final class WatchTable {
     }
 
     private void unregister(WatchSet watches, String path, int before, int after) {
+        watches.report(path, before, after);
         if (isRecursive(before) && !isRecursive(after)) {
             recursiveCount--;
         }

@@ -1,0 +1,97 @@
+package io.althing.protocol.redis.connection;
+
+import io.althing.feature.redis.state.command.RedisCommand;
+import io.althing.feature.redis.state.command.RedisCommands;
+import io.althing.feature.redis.state.command.RedisReplies;
+import io.althing.feature.redis.state.command.RedisWords;
+import io.althing.feature.redis.state.reply.RedisReply;
+import io.althing.platform.activity.NameKind;
+import io.althing.platform.activity.RequestActivity;
+import io.althing.platform.activity.UseType;
+import io.althing.store.data.Bytes;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/// Reports one command to the views of who uses what. A command in a transaction counts when it is
+/// queued.
+record CommandActivity(RedisWords words) {
+    /// The commands with which a client introduces itself. They are reported only if they fail,
+    /// because each would show the same client with another part of its identity.
+    private static final Set<String> INTRODUCTIONS = Set.of("auth", "hello", "client");
+
+    private static final Set<String> REFUSALS = Set.of("NOAUTH", "WRONGPASS");
+
+    /// The owner of a Redisson lock: the id of a client, and the id of a thread.
+    private static final Pattern REDISSON_OWNER = Pattern.compile("[0-9a-f-]{36}:\\d+(:write)?");
+
+    private static final int REDISSON_OWNER_BYTES_MAX = 64;
+
+    /// Reports the command when its reply is known.
+    void report(RedisSession session, long startNanos, RedisReply reply) {
+        String name = words.name();
+        if (INTRODUCTIONS.contains(name) && !(reply instanceof RedisReply.Failure)) {
+            return;
+        }
+        RedisCommand stored = RedisCommands.find(name);
+        // The first word of an unknown command could be anything, such as a password.
+        boolean isKnown = stored != null || MemberCommand.find(name) != null;
+        RequestActivity request = session.client
+                .activity()
+                .begin(isKnown ? name.toUpperCase(Locale.ROOT) : "unknown command", startNanos);
+        request.user(session.caller());
+        if (stored != null && words.fits(stored.arity())) {
+            addNames(request, stored, reply);
+        } else if (name.equals("watch")) {
+            words.from(1).forEach(key -> request.read(NameKind.REDIS_KEY, key));
+        }
+        if (!(reply instanceof RedisReply.Failure(var text))) {
+            request.end();
+        } else if (text.contains("NOPERM ")) {
+            request.refuse("NOPERM");
+        } else if (REFUSALS.contains(CommandStatistics.codeOf(text))) {
+            request.refuse(CommandStatistics.codeOf(text));
+        } else {
+            request.fail(CommandStatistics.codeOf(text));
+        }
+    }
+
+    private void addNames(RequestActivity request, RedisCommand command, RedisReply reply) {
+        if (command.name().equals("publish")) {
+            request.write(NameKind.REDIS_CHANNEL, words.get(1));
+            return;
+        }
+        if (BlockingPop.isOne(words)) {
+            request.waits();
+        }
+        boolean isWrite = command.effect().isWrite()
+                || command.effect() == RedisCommand.Effect.SCRIPT
+                        && !command.name().endsWith("_ro");
+        UseType type = hasLocked(command.name(), reply) ? UseType.HOLD : isWrite ? UseType.WRITE : UseType.READ;
+        for (Bytes key : command.keysOf(words)) {
+            request.uses(type, NameKind.REDIS_KEY, key, false);
+            // The further keys of a lock's script are its queues and channels.
+            type = type == UseType.HOLD ? UseType.WRITE : type;
+        }
+    }
+
+    /// Returns whether the command has taken a lock, with `SET NX` and an expiry or with Redisson.
+    private boolean hasLocked(String name, RedisReply reply) {
+        return switch (name) {
+            case "set" ->
+                words.size() > 5
+                        && reply.equals(RedisReplies.OK)
+                        && IntStream.range(3, words.size())
+                                .anyMatch(i -> words.option(i).equals("nx"));
+            case "eval", "evalsha" ->
+                reply.equals(RedisReplies.NULL)
+                        && words.from(3).stream()
+                                .anyMatch(word -> word.length() <= REDISSON_OWNER_BYTES_MAX
+                                        && REDISSON_OWNER
+                                                .matcher(word.toString())
+                                                .matches());
+            default -> false;
+        };
+    }
+}
