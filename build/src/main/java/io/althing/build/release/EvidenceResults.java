@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 record EvidenceResults(List<EvidenceRecord> records) {
     static final String FILE = "verification/evidence/results.txt";
     static final String PAGE = "docs/understand/reliability.md";
-    static final String MARKER = "<!-- `./althing evidence` writes the rest. -->\n";
+    static final String MARKER = "<!-- `./althing evidence` writes the rest of this section. -->\n";
 
     static EvidenceResults read(Path checkout) throws IOException {
         List<EvidenceRecord> records = new ArrayList<>();
@@ -58,16 +58,22 @@ record EvidenceResults(List<EvidenceRecord> records) {
         if (!page.contains(MARKER)) {
             throw new IOException(PAGE + " lacks this line; restore it: " + MARKER);
         }
-        String kept = page.substring(0, page.indexOf(MARKER)) + MARKER;
+        String before = page.substring(0, page.indexOf(MARKER)) + MARKER;
+        int nextSection = page.indexOf("\n## ", before.length());
+        return before + section(plan) + (nextSection < 0 ? "" : page.substring(nextSection));
+    }
+
+    private String section(EvidencePlan plan) {
         if (records.isEmpty()) {
-            return kept + "\n**None of these campaigns has run on this code.**\n\n" + report(plan, "");
+            return "\n**None of these campaigns has run on this code.**\n\n" + report(plan, "");
         }
         EvidenceRecord last = records.getLast();
-        return kept + "\nThese results are for the code of commit `" + last.commit()
+        return "\nThese results are for the code of commit `" + last.commit()
                 + "`. They do not cover later changes of the code.\n\n" + report(plan, last.code());
     }
 
-    /// Returns a table of the campaigns, and a list of the gaps and of all failures so far.
+    /// Returns a table of the campaigns, and a list of the attempts that qualify it. Failures on
+    /// earlier code are only counted, once their cause is recorded.
     String report(EvidencePlan plan, String code) {
         var text = new StringBuilder("| campaign | parts | counted | minutes |\n|---|---|---|---:|\n");
         plan.parts().stream()
@@ -78,16 +84,19 @@ record EvidenceResults(List<EvidenceRecord> records) {
                 .flatMap(part -> current(part, code).stream())
                 .toList();
         for (EvidenceRecord each : records) {
-            // An interruption could hide a failure, so it stays listed after the part has passed.
-            boolean isGap = each.outcome() == Outcome.UNFINISHED
+            // A failure or an interruption on this code stays listed, because a later pass may be luck.
+            boolean isGap = each.outcome() == Outcome.UNFINISHED || each.outcome() == Outcome.FAILED
                     ? each.code().equals(code)
                     : !each.note().isEmpty() && current.contains(each);
-            if (isGap || each.outcome() == Outcome.FAILED) {
+            if (isGap || each.isUnexplainedFailure()) {
                 text.append("- `%s`, %s on `%s`: %s\n"
                         .formatted(each.part(), each.outcome().label(), each.commit(), each.note()));
             }
         }
-        return text.toString().strip() + "\n";
+        long failures =
+                records.stream().filter(each -> each.outcome() == Outcome.FAILED).count();
+        return text.toString().strip()
+                + "\n\nFailed attempts on this and all earlier code: %d of %d.\n".formatted(failures, records.size());
     }
 
     private String row(String campaign, List<Part> parts, String code) {

@@ -23,6 +23,18 @@ class EvidencePlanTest {
     }
 
     @Test
+    void thePageHasEachFaultOfTheProductThatTheRecordsName() throws IOException {
+        var faults = EvidenceResults.read(CHECKOUT).records().stream()
+                .filter(each -> each.note().contains("fault of the product"))
+                .map(each -> "| `%s` on `%s` |".formatted(each.part(), each.commit()))
+                .toList();
+        assertThat(CHECKOUT.resolve(EvidenceResults.PAGE))
+                .content(UTF_8)
+                .as("describe the fault in the table of faults")
+                .contains(faults);
+    }
+
+    @Test
     void eachPartCanBeRecorded() throws IOException {
         var parts = EvidencePlan.read(CHECKOUT).parts();
         assertThat(parts).map(Part::name).doesNotHaveDuplicates();

@@ -27,7 +27,7 @@ class EvidenceRunTest {
         shell("git init -q; echo target >.gitignore; mkdir -p docs/understand verification/evidence");
         Files.writeString(
                 root.resolve(EvidencePlan.FILE), parts + "\ncount seeds = (\\d+) seeds\ncount skipped = skip");
-        Files.writeString(root.resolve(EvidenceResults.PAGE), "Kept.\n" + EvidenceResults.MARKER);
+        Files.writeString(root.resolve(EvidenceResults.PAGE), "Kept.\n" + EvidenceResults.MARKER + "Old.\n\n## Faults\n");
         commit("touch " + EvidenceResults.FILE);
     }
 
@@ -56,7 +56,9 @@ class EvidenceRunTest {
         assertThat(evidence("")).endsWith("exit 0");
         assertThat(root.resolve(EvidenceResults.PAGE))
                 .content()
-                .contains("Kept.", shell("git rev-parse --short=12 HEAD"), "| a | 2 passed | 1,500 seeds |");
+                .contains("Kept.", shell("git rev-parse --short=12 HEAD"), "| a | 2 passed | 1,500 seeds |")
+                .doesNotContain("Old.")
+                .endsWith("\n\n## Faults\n");
 
         replace(EvidencePlan.FILE, "800", "900");
         commit("mkdir -p a/src/test; touch README.md docs/picture.svg a/src/test/ATest.java verification/Judge.java");
@@ -96,18 +98,19 @@ class EvidenceRunTest {
     }
 
     @Test
-    void aFailureCountsUntilItIsExplainedAndStaysListed() throws IOException {
+    void aFailureOnEarlierCodeIsListedUntilItIsExplained() throws IOException {
         createRepository("part a = echo 1 seeds; test -f Fix.java");
         evidence("");
         assertThat(evidence("")).doesNotContain("Running");
 
         commit("touch Fix.java");
-        assertThat(evidence("")).contains("| a | 1 failed |").endsWith("exit 1");
+        assertThat(evidence("")).contains("| a | 1 failed |", "`a`, failed on").endsWith("exit 1");
         assertThat(attempts()).containsExactly("a failed", "a passed");
 
         replace(EvidenceResults.FILE, "not explained", "a race");
         assertThat(evidence(""))
-                .contains("| a | 1 passed |", "`a`, failed on", "a race")
+                .contains("| a | 1 passed |", "earlier code: 1 of 2.")
+                .doesNotContain("`a`, failed on")
                 .endsWith("exit 0");
     }
 
