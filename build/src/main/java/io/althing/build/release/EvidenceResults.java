@@ -93,8 +93,9 @@ record EvidenceResults(List<EvidenceRecord> records) {
                         .formatted(each.part(), each.outcome().label(), each.commit(), each.note()));
             }
         }
-        long failures =
-                records.stream().filter(each -> each.outcome() == Outcome.FAILED).count();
+        long failures = records.stream()
+                .filter(each -> each.outcome() == Outcome.FAILED)
+                .count();
         return text.toString().strip()
                 + "\n\nFailed attempts on this and all earlier code: %d of %d.\n".formatted(failures, records.size());
     }

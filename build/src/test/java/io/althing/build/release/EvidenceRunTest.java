@@ -27,7 +27,8 @@ class EvidenceRunTest {
         shell("git init -q; echo target >.gitignore; mkdir -p docs/understand verification/evidence");
         Files.writeString(
                 root.resolve(EvidencePlan.FILE), parts + "\ncount seeds = (\\d+) seeds\ncount skipped = skip");
-        Files.writeString(root.resolve(EvidenceResults.PAGE), "Kept.\n" + EvidenceResults.MARKER + "Old.\n\n## Faults\n");
+        Files.writeString(
+                root.resolve(EvidenceResults.PAGE), "Kept.\n" + EvidenceResults.MARKER + "Old.\n\n## Faults\n");
         commit("touch " + EvidenceResults.FILE);
     }
 

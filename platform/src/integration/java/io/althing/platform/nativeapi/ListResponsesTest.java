@@ -16,7 +16,6 @@ import io.althing.api.v1.ListCountersRequest;
 import io.althing.api.v1.ListResourcesRequest;
 import io.althing.api.v1.ListResourcesResponse;
 import io.althing.api.v1.ListSessionsRequest;
-import io.althing.api.v1.ListedCounter;
 import io.althing.api.v1.ListedResource;
 import io.althing.api.v1.LocksGrpc;
 import io.althing.api.v1.LookRequest;
@@ -113,8 +112,8 @@ class ListResponsesTest {
                 .setOperand(5)
                 .build());
         assertThat(counters.list(ListCountersRequest.getDefaultInstance()).getCountersList())
-                .containsExactly(
-                        ListedCounter.newBuilder().setName("n").setNumber(5).build());
+                .map(each -> each.getName() + "=" + each.getNumber())
+                .containsExactly("n=5");
     }
 
     @Test
