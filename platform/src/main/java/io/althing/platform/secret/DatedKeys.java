@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.security.GeneralSecurityException;
 import java.time.InstantSource;
@@ -41,7 +42,11 @@ final class DatedKeys implements MasterKeys {
     private final InstantSource clock;
     private volatile Loaded loaded;
 
-    private record Loaded(FileTime modified, SortedMap<LocalDate, SecretKey> keys) {}
+    /// The time alone would miss a write that follows the file's truncation within one tick of the
+    /// clock, as in a copy.
+    private record FileStamp(FileTime modified, long sizeBytes) {}
+
+    private record Loaded(FileStamp stamp, SortedMap<LocalDate, SecretKey> keys) {}
 
     /// Loads the keys for the first time.
     ///
@@ -50,19 +55,20 @@ final class DatedKeys implements MasterKeys {
         this.file = file;
         this.source = source;
         this.clock = clock;
-        this.loaded = load(modified());
+        this.loaded = load(stamp());
     }
 
-    private FileTime modified() {
+    private FileStamp stamp() {
         try {
-            return Files.getLastModifiedTime(file);
+            var attributes = Files.readAttributes(file, BasicFileAttributes.class);
+            return new FileStamp(attributes.lastModifiedTime(), attributes.size());
         } catch (IOException _) {
             // The error is reported when the file is read.
-            return FileTime.fromMillis(0);
+            return new FileStamp(FileTime.fromMillis(0), 0);
         }
     }
 
-    private Loaded load(FileTime modified) throws IOException {
+    private Loaded load(FileStamp stamp) throws IOException {
         var keys = new TreeMap<LocalDate, SecretKey>();
         try {
             source.read().forEach((date, key) -> keys.put(LocalDate.parse(date), key));
@@ -79,18 +85,18 @@ final class DatedKeys implements MasterKeys {
         if (keys.isEmpty()) {
             throw new IOException("there is no master key in " + file);
         }
-        return new Loaded(modified, keys);
+        return new Loaded(stamp, keys);
     }
 
     private SortedMap<LocalDate, SecretKey> keys() {
-        var modified = modified();
+        var stamp = stamp();
         var known = loaded;
-        if (!modified.equals(known.modified)) {
+        if (!stamp.equals(known.stamp)) {
             try {
-                loaded = load(modified);
+                loaded = load(stamp);
             } catch (IOException e) {
-                // Keep the old keys but store the new time, so that each change of the file is logged only once.
-                loaded = new Loaded(modified, known.keys);
+                // Keep the old keys but store the new stamp, so that each change of the file is logged only once.
+                loaded = new Loaded(stamp, known.keys);
                 LOG.log(
                         System.Logger.Level.WARNING,
                         "event=secret_keys_unreadable reason=\"{0}\"",

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.security.KeyStore;
 import java.util.Map;
 import javax.crypto.spec.SecretKeySpec;
@@ -51,6 +52,20 @@ class MasterKeysTest {
         assertThatIOException()
                 .isThrownBy(() -> keys.unwrap("2026-01-01", wrapped))
                 .withMessageContaining("is not the one that encrypted the data");
+    }
+
+    /// `cp` and `scp` empty the file and write it, often within one tick of the file system's clock.
+    @Test
+    void aFileThatWasReadWhileItWasCopiedIsReadAgain() throws IOException {
+        String key = " " + "A".repeat(43) + "=\n";
+        var keys = MasterKeys.open("file:" + write("keys", "2020-01-01" + key));
+        FileTime tick = FileTime.fromMillis(1_000_000);
+
+        Files.setLastModifiedTime(write("keys", ""), tick);
+        assertThat(keys.current()).isEqualTo("2020-01-01");
+
+        Files.setLastModifiedTime(write("keys", "2020-02-01" + key), tick);
+        assertThat(keys.current()).isEqualTo("2020-02-01");
     }
 
     @Test
