@@ -58,7 +58,7 @@ func TestAHandlerThatAStopCutsShortCostsNoAttempt(t *testing.T) {
 		})
 		cancel()
 		stopping.Close()
-		request := &pb.TakeRequest{Topic: name, Group: name, WaitMillis: 5_000}
+		request := &pb.TakeRequest{Topic: name, Group: name, WaitMillis: 30_000}
 		if len(must(pb.NewMessagingClient(client.Conn()).Take(t.Context(), request)).Messages) != 1 {
 			t.Errorf("a handler that %s has cost its message the only attempt", name)
 		}

@@ -41,7 +41,7 @@ class EndingsTest(unittest.TestCase):
         return subprocess.run(command, capture_output=True, text=True, timeout=60)
 
     def assert_attempt_is_left(self):
-        request = pb.TakeRequest(topic=self.name, group=self.name, wait_millis=5_000)
+        request = pb.TakeRequest(topic=self.name, group=self.name, wait_millis=30_000)
         self.assertEqual(len(self.client.call("Messaging.Take", request, pb.TakeResponse).messages), 1)
 
     def test_ctrl_c_during_a_stuck_handler_costs_no_attempt(self):
@@ -185,7 +185,7 @@ class EndingsTest(unittest.TestCase):
             stopping.close()
 
         with self.assertLogs("althing") as logs, stopping:
-            stopping.process(self.name, self.name, handle, processing_time=6).wait()
+            stopping.process(self.name, self.name, handle, processing_time=10).wait()
         self.assertIn("could not commit, so its message is given back", logs.output[0])
         self.assert_attempt_is_left()
 

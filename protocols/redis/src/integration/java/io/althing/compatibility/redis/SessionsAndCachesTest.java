@@ -15,6 +15,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,8 @@ import org.springframework.session.events.AbstractSessionEvent;
 /// without the loss of their connection.
 @Tag("extended")
 class SessionsAndCachesTest {
+    /// Other classes share the cluster, and may have left keys in it.
+    @BeforeEach
     @AfterEach
     void clear() throws IOException {
         try (var client = SharedRedis.connect(0)) {
@@ -144,7 +147,7 @@ class SessionsAndCachesTest {
                 var ours = SharedRedis.connect(0)) {
             for (var client : List.of(real, ours)) {
                 client.run("MSET a 1 b x");
-                client.run("EXPIRE a 1000");
+                client.run("EXPIRE a 900");
                 client.run("INCR b");
             }
             String info = ours.run("INFO all");

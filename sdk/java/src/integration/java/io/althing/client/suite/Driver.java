@@ -217,6 +217,12 @@ final class Driver implements AutoCloseable {
                 .toList();
     }
 
+    /// Waits until all events that the driver has printed so far have arrived. The cluster can show
+    /// the effect of a callback before its event has been read.
+    void awaitEarlierEvents() {
+        call("exits");
+    }
+
     /// Waits for an event that matches a regular expression.
     void awaitEvent(String handle, String pattern) {
         await("the event " + pattern, () -> events(handle).stream().anyMatch(each -> each.matches(pattern)));

@@ -118,6 +118,7 @@ sealed interface Workload {
             String name = handle.name();
             boolean fails = scenario.ending().isFailure();
             Driver.await("all messages are settled", this::isDone);
+            handle.driver().awaitEarlierEvents();
             assertThat(operator.deadLetters(name))
                     .as("dead letters")
                     .isEqualTo(fails ? List.of(tested().toString()) : List.of());
@@ -179,6 +180,7 @@ sealed interface Workload {
         @Override
         public void verify() {
             Driver.await("both sagas are committed", this::isDone);
+            handle.driver().awaitEarlierEvents();
             if (scenario.stop() instanceof Stop.Orderly) {
                 assertThat(handle.attempts(all().getFirst()))
                         .hasSize(scenario.ending().isFailure() ? 2 : 1);

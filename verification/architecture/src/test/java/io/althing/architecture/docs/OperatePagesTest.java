@@ -40,9 +40,11 @@ class OperatePagesTest {
     private static final List<String> LACKING =
             List.of("needs an S3 bucket", "needs systemd's journal", "needs a build with another format");
 
-    /// Lets `doctor` succeed unless it finds more than the slow disk of a busy machine.
-    private static final String DOCTOR_CHECK = " 2>&1 | tee doctor.out; grep -q 'checks found no problem' doctor.out"
-            + " && ! grep '^failed' doctor.out | grep -v 'too slow'";
+    /// Waits until `doctor` finds no more than the slow disk of a busy machine. A write needs only
+    /// two members, so the third may still be connecting, and `doctor` is right to say so.
+    private static final String DOCTOR_CHECK =
+            "until %s 2>&1 | tee doctor.out; grep -q 'checks found no problem' doctor.out"
+                    + " && ! grep '^failed' doctor.out | grep -v 'too slow'; do sleep 1; done";
 
     @TempDir
     Path files;
@@ -123,7 +125,7 @@ class OperatePagesTest {
                 .filter(command -> !command.text().isBlank() && !command.text().startsWith("#"))
                 .map(command -> command.text().matches("\\S*althing ctl doctor[^|]*")
                                 && command.output().stream().allMatch(String::isBlank)
-                        ? command.withText(command.text() + DOCTOR_CHECK, List.of())
+                        ? command.withText(DOCTOR_CHECK.formatted(command.text()), List.of())
                         : command)
                 .toList();
     }

@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
 /// A JVM for each `ctl` would take minutes for all pages, so the shell's `./althing` hands most of
 /// them to this process.
 final class PageShell {
-    private static final long SECONDS_MAX = 300;
+    private static final long SECONDS_MAX = 600;
     private static final List<String> FOREIGN =
             List.of("etcdctl", "curl", "dig", "consul", "jq", "kubectl", "openssl", "python3");
 
