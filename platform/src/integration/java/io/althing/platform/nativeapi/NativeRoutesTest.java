@@ -124,14 +124,14 @@ class NativeRoutesTest {
     void aMethodWithoutAPermissionIsNotServed() {
         // Programs serve this one, so it has no policy.
         var undeclared = new ParticipantGrpc.ParticipantImplBase() {}.bindService();
-        assertThatThrownBy(() -> new NativeMethods(List.of(undeclared)))
+        assertThatThrownBy(() -> new NativeMethods(List.of(undeclared), List.of()))
                 .hasMessageContaining("althing.v1.Participant/Execute declares no permission");
     }
 
     @Test
     void twoMethodsCannotHaveOnePath() {
         ServerServiceDefinition locks = new LocksGrpc.LocksImplBase() {}.bindService();
-        assertThatThrownBy(() -> new NativeMethods(List.of(locks, locks)))
+        assertThatThrownBy(() -> new NativeMethods(List.of(locks, locks), List.of()))
                 .hasMessageContaining("have the same path /althing/v1/locks/");
     }
 

@@ -37,7 +37,7 @@ class OpenApiDocumentTest {
                 ProtocolContext context = new ProtocolContext(member, TestOptions.DEFAULT);
                 Protocol protocol = NativeFixture.start(context)) {
             routes = protocol.jsonRoutes();
-            document = OpenApiDocument.of(new NativeMethods(protocol.services()).byPath());
+            document = OpenApiDocument.of(new NativeMethods(protocol.services(), List.of()).byPath());
         }
         parsed = new OpenAPIV3Parser().readContents(document);
     }

@@ -210,9 +210,7 @@ public final class RequestActivity {
         long nowMillis = client.nowMillis();
         ClientRecord record = count(isRefused ? List.of() : names, nowNanos, nowMillis);
         if (!open.isEmpty()) {
-            // A stream that has lost its permission did have it before.
-            boolean neverUsed = isRefused && !isStream;
-            OpenUse.End end = neverUsed ? OpenUse.End.REFUSED : isPoll ? OpenUse.End.POLLED : OpenUse.End.CLOSED;
+            OpenUse.End end = isRefused ? OpenUse.End.REFUSED : isPoll ? OpenUse.End.POLLED : OpenUse.End.CLOSED;
             open.forEach(each -> each.end(end));
             if (names.isEmpty() && !isRefused) {
                 record.rates.count(false);

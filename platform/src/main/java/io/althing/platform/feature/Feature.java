@@ -1,6 +1,7 @@
 package io.althing.platform.feature;
 
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.activity.view.FeatureUse;
 import io.althing.platform.controller.ControllerSpec;
 import io.althing.platform.history.ChangeSource;
 import io.althing.platform.migration.InitialDataWriter;
@@ -68,6 +69,11 @@ public interface Feature {
     /// objects.
     default List<NameSource> nameSources() {
         return List.of();
+    }
+
+    /// Returns what this feature contributes to the views of who uses what.
+    default FeatureUse use() {
+        return FeatureUse.NONE;
     }
 
     /// Returns the sources that explain this feature's changes in the list of recent changes.

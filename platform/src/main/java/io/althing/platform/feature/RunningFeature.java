@@ -1,6 +1,5 @@
 package io.althing.platform.feature;
 
-import io.althing.api.v1.LookActivityResponse;
 import io.althing.platform.endpoint.HttpRoute;
 import io.althing.platform.metrics.MetricsSource;
 import io.althing.platform.metrics.PrometheusText;
@@ -45,10 +44,6 @@ public interface RunningFeature extends MetricsSource, AutoCloseable {
     default List<HttpRoute> httpRoutes() {
         return List.of();
     }
-
-    /// Adds the feature's information about this member's clients to the response of
-    /// `Activity.Look`. May be called from any thread, and must not block.
-    default void describeActivity(LookActivityResponse.Builder activity) {}
 
     @Override
     default void writeMetrics(PrometheusText out) {}

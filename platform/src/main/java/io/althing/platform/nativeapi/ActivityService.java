@@ -3,32 +3,58 @@ package io.althing.platform.nativeapi;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
 import io.althing.api.v1.ActivityGrpc;
+import io.althing.api.v1.ActivityLoadRequest;
+import io.althing.api.v1.ActivityLoadResponse;
+import io.althing.api.v1.ActivityMapRequest;
+import io.althing.api.v1.ActivityMapResponse;
+import io.althing.api.v1.ActivitySpaceRequest;
+import io.althing.api.v1.ActivitySpaceResponse;
+import io.althing.api.v1.ActivityUseRequest;
+import io.althing.api.v1.ActivityUseResponse;
 import io.althing.api.v1.LimitUsage;
 import io.althing.api.v1.LookActivityRequest;
 import io.althing.api.v1.LookActivityResponse;
 import io.althing.api.v1.UserUsage;
 import io.althing.platform.ProtocolContext;
-import io.althing.platform.feature.RunningFeature;
-import io.althing.platform.grpc.UnaryResponses;
+import io.althing.platform.activity.view.ClusterViews;
+import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.usage.LimitUse;
 import io.althing.store.auth.UserLimits;
 import io.grpc.stub.StreamObserver;
-import java.util.List;
 
-/// Implements `althing.v1.Activity`, which reports slow requests, hot keys, each user's usage, and
-/// what the features know about their clients.
+/// Implements `althing.v1.Activity`, which shows who uses what.
 final class ActivityService extends ActivityGrpc.ActivityImplBase {
     private final ProtocolContext context;
-    private final List<RunningFeature> features;
+    private final ClusterViews views;
 
-    ActivityService(ProtocolContext context, List<RunningFeature> features) {
+    ActivityService(ProtocolContext context, ClusterViews views) {
         this.context = context;
-        this.features = features;
+        this.views = views;
     }
 
     @Override
     public void look(LookActivityRequest request, StreamObserver<LookActivityResponse> call) {
-        UnaryResponses.complete(call, look());
+        AuthenticationInterceptor.respondToCaller(call, caller -> views.onThisMember(caller, this::look));
+    }
+
+    @Override
+    public void load(ActivityLoadRequest request, StreamObserver<ActivityLoadResponse> call) {
+        AuthenticationInterceptor.respondToCaller(call, caller -> views.load(caller, request));
+    }
+
+    @Override
+    public void use(ActivityUseRequest request, StreamObserver<ActivityUseResponse> call) {
+        AuthenticationInterceptor.respondToCaller(call, caller -> views.use(caller, request));
+    }
+
+    @Override
+    public void space(ActivitySpaceRequest request, StreamObserver<ActivitySpaceResponse> call) {
+        AuthenticationInterceptor.respondToCaller(call, caller -> views.space(caller, request));
+    }
+
+    @Override
+    public void map(ActivityMapRequest request, StreamObserver<ActivityMapResponse> call) {
+        AuthenticationInterceptor.respondToCaller(call, caller -> views.map(caller, request));
     }
 
     String json() {
@@ -45,7 +71,6 @@ final class ActivityService extends ActivityGrpc.ActivityImplBase {
     private LookActivityResponse look() {
         var response = LookActivityResponse.newBuilder();
         MemberLook.describe(context.activity(), context.member(), response);
-        features.forEach(feature -> feature.describeActivity(response));
         context.userMeters()
                 .recentUse()
                 .forEach(user -> response.addUsers(UserUsage.newBuilder()

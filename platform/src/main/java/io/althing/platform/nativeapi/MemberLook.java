@@ -3,23 +3,30 @@ package io.althing.platform.nativeapi;
 import com.google.protobuf.ByteString;
 import io.althing.api.v1.HotKey;
 import io.althing.api.v1.LookActivityResponse;
+import io.althing.api.v1.ServiceSubscriber;
 import io.althing.api.v1.SlowRequest;
 import io.althing.node.Member;
 import io.althing.node.metrics.WriteLatencyMetrics.Timestamps;
 import io.althing.platform.activity.ActivityRecord;
+import io.althing.platform.activity.ClientSnapshot;
 import io.althing.platform.activity.NameKind;
 import io.althing.platform.activity.OwnerRecord;
 import io.althing.platform.activity.ReportedName;
 import io.althing.platform.activity.SlowCall;
+import io.althing.platform.activity.UseType;
 import io.althing.store.data.Bytes;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /// Fills the response of `Activity.Look` from a member's record of who uses what.
 final class MemberLook {
+    private static final int SUBSCRIBERS_MAX = 256;
     private static final int HOT_MAX = 64;
     private static final int HOT_KEY_BYTES_MAX = 128;
     private static final int SLOW_KEY_BYTES_MAX = 64;
@@ -39,6 +46,31 @@ final class MemberLook {
                 .limit(OwnerRecord.SLOW_MAX)
                 .forEach(each -> response.addSlow(message(each, batches)));
         addHotKeys(record, response);
+        addSubscribers(record, response);
+    }
+
+    private static void addSubscribers(ActivityRecord record, LookActivityResponse.Builder response) {
+        Predicate<ClientSnapshot.Use> isSubscription = use -> use.open() > 0
+                && use.name().type() == UseType.FOLLOW
+                && use.name().kind().equals(NameKind.SERVICE);
+        List<ServiceSubscriber> all = new ArrayList<>();
+        for (OwnerRecord owner : record.owners()) {
+            record.clientsOf(owner, isSubscription).forEach(client -> {
+                for (ClientSnapshot.Use use : client.uses()) {
+                    response.setSubscribersTotal(response.getSubscribersTotal() + use.open());
+                    var subscriber = ServiceSubscriber.newBuilder()
+                            .setService(use.name().name() + (use.name().isPrefix() ? "*" : ""))
+                            .setClient(client.id().address())
+                            .setUser(client.id().user())
+                            .setSinceMillis(use.firstMillis());
+                    all.addAll(Collections.nCopies(Math.min(use.open(), SUBSCRIBERS_MAX), subscriber.build()));
+                }
+            });
+        }
+        all.stream()
+                .sorted(Comparator.comparing(ServiceSubscriber::getService))
+                .limit(SUBSCRIBERS_MAX)
+                .forEach(response::addSubscribers);
     }
 
     /// The requests for one key.

@@ -4,6 +4,8 @@ import com.google.protobuf.Descriptors;
 import io.althing.api.v1.MembersGrpc;
 import io.althing.api.v1.MethodPolicy;
 import io.althing.api.v1.Options;
+import io.althing.platform.activity.RequestActivity;
+import io.althing.platform.activity.view.FeatureUse;
 import io.althing.platform.grpc.GrpcMethodPolicy;
 import io.althing.platform.grpc.JsonRoute;
 import io.althing.platform.permission.RouteAccess;
@@ -24,6 +26,7 @@ final class NativeMethods implements GrpcMethodPolicy {
     static final String ROOT_PATH = "/althing/v1/";
     private static final String READINESS = MembersGrpc.getReadinessMethod().getFullMethodName();
 
+    private final List<FeatureUse> features;
     private final Map<String, MethodPolicy> policies = new HashMap<>();
     private final Map<String, RouteAccess> access = new HashMap<>();
     private final SortedMap<String, Descriptors.MethodDescriptor> byPath = new TreeMap<>();
@@ -33,7 +36,8 @@ final class NativeMethods implements GrpcMethodPolicy {
     ///
     /// @throws IllegalArgumentException if a method declares no permission, or two methods have the
     ///     same path
-    NativeMethods(List<ServerServiceDefinition> services) {
+    NativeMethods(List<ServerServiceDefinition> services, List<FeatureUse> features) {
+        this.features = features;
         services.forEach(service -> service.getServiceDescriptor().getMethods().forEach(this::add));
     }
 
@@ -126,6 +130,12 @@ final class NativeMethods implements GrpcMethodPolicy {
     @Override
     public boolean isAllowedWhileBlocked(String method) {
         return method.equals(MembersGrpc.getSkipCommandMethod().getFullMethodName());
+    }
+
+    /// Asks all features, because one step can have keys, messages and sagas.
+    @Override
+    public void describe(String method, Object request, RequestActivity activity) {
+        features.forEach(feature -> feature.describe(method, request, activity));
     }
 
     @Override

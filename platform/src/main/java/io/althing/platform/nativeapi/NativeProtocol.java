@@ -5,6 +5,9 @@ import io.althing.node.Member;
 import io.althing.platform.Protocol;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.activity.ActivitySource;
+import io.althing.platform.activity.ProtocolRates;
+import io.althing.platform.activity.view.ClusterViews;
+import io.althing.platform.activity.view.FeatureUse;
 import io.althing.platform.address.Addresses;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.HttpRoute;
@@ -48,7 +51,9 @@ final class NativeProtocol implements Protocol, ActivitySource {
         this.context = context;
         this.features = features;
         Member member = context.member();
-        this.activity = new ActivityService(context, features);
+        List<FeatureUse> uses = Features.installed().stream().map(Feature::use).toList();
+        this.activity =
+                new ActivityService(context, context.shared(ClusterViews.class, _ -> new ClusterViews(context, uses)));
         List<BindableService> all = new ArrayList<>(List.of(
                 new MembersService(member, context.timers(), InstantSource.system()),
                 activity,
@@ -72,7 +77,7 @@ final class NativeProtocol implements Protocol, ActivitySource {
                 new AuditService(member, context.threads("audit"))));
         features.forEach(feature -> all.addAll(feature.nativeServices()));
         this.definitions = all.stream().map(BindableService::bindService).toList();
-        this.methods = new NativeMethods(definitions);
+        this.methods = new NativeMethods(definitions, uses);
         Background.scheduleWithFixedDelay(context.timers(), new LeaderRecorder(member), 1, 1, TimeUnit.SECONDS);
         Background.scheduleWithFixedDelay(context.timers(), new TeamNarrowing(member), 1, 1, TimeUnit.SECONDS);
     }
@@ -119,6 +124,11 @@ final class NativeProtocol implements Protocol, ActivitySource {
     @Override
     public void writeMetrics(PrometheusText out) {
         context.controllers().writeMetrics(out);
+        Map<String, ProtocolRates> rates = context.activity().rates();
+        out.counter("althing_protocol_reads_total", "Requests that read or begin to follow a name, by protocol.");
+        rates.forEach((protocol, each) -> out.sample(each.reads(), "protocol", protocol));
+        out.counter("althing_protocol_writes_total", "Requests that write or acquire a name, by protocol.");
+        rates.forEach((protocol, each) -> out.sample(each.writes(), "protocol", protocol));
         features.forEach(feature -> feature.writeMetrics(out));
     }
 

@@ -26,8 +26,10 @@ final class ReportedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
     final RequestActivity activity;
 
-    /// Whether the call is a stream of responses that has not sent one yet.
-    private boolean awaitsFirstResponse;
+    private final boolean isResponseStream;
+
+    /// Whether a stream has sent a response, which shows that its caller had the permission.
+    private volatile boolean hasStreamed;
 
     ReportedCall(ServerCall<Q, A> call, Metadata headers, String protocol, ClientActivity client) {
         super(call);
@@ -45,15 +47,14 @@ final class ReportedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
             activity.becomeStream();
         } else if (!method.getType().serverSendsOneMessage()) {
             activity.waits();
-            awaitsFirstResponse = true;
         }
+        this.isResponseStream = !method.getType().serverSendsOneMessage();
     }
 
     @Override
     public void sendMessage(A message) {
-        if (awaitsFirstResponse) {
-            // The response shows that the caller has the permission.
-            awaitsFirstResponse = false;
+        if (isResponseStream && !hasStreamed) {
+            hasStreamed = true;
             activity.becomeStream();
         }
         super.sendMessage(message);
@@ -61,18 +62,17 @@ final class ReportedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
     @Override
     public void close(Status status, Metadata trailers) {
-        switch (status.getCode()) {
-            case OK, NOT_FOUND, CANCELLED -> activity.end();
-            case PERMISSION_DENIED, UNAUTHENTICATED ->
-                activity.refuse(status.getCode().name());
-            default -> {
-                // etcd's API, and so the native one too, reports a missing login as an invalid argument.
-                if (GrpcErrors.isMissingLogin(status)) {
-                    activity.refuse(Status.Code.UNAUTHENTICATED.name());
-                } else {
-                    activity.fail(status.getCode().name());
-                }
-            }
+        // etcd's API, and so the native one too, reports a missing login as an invalid argument.
+        Status.Code code = status.getCode() == Status.Code.INVALID_ARGUMENT && GrpcErrors.isMissingLogin(status)
+                ? Status.Code.UNAUTHENTICATED
+                : status.getCode();
+        boolean isDenied = code == Status.Code.PERMISSION_DENIED || code == Status.Code.UNAUTHENTICATED;
+        if (code == Status.Code.OK || code == Status.Code.NOT_FOUND || code == Status.Code.CANCELLED) {
+            activity.end();
+        } else if (isDenied && !hasStreamed) {
+            activity.refuse(code.name());
+        } else {
+            activity.fail(code.name());
         }
         super.close(status, trailers);
     }

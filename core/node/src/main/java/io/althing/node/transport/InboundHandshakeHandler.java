@@ -15,6 +15,7 @@ import io.netty.util.AttributeKey;
 import java.util.List;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Waits for a [HandshakeRequest] on an accepted connection and sends the [HandshakeResponse]; only
@@ -117,7 +118,21 @@ final class InboundHandshakeHandler extends ByteToMessageDecoder {
                 in.skipBytes(Long.BYTES);
                 MemberInfoRequest request = MemberInfoRequest.decode(in);
                 in.skipBytes(in.readableBytes());
-                sendMemberInfo(context, request);
+                if (request == null) {
+                    Channels.close(context);
+                } else {
+                    sendText(context, request.clusterId(), () -> network.memberInfo(request.topic()));
+                }
+            }
+        } else if (magic == MemberInfoRequest.ViewQuery.MAGIC) {
+            if (!MemberInfoRequest.ViewQuery.isIncomplete(in)) {
+                MemberInfoRequest.ViewQuery request = MemberInfoRequest.ViewQuery.decode(in);
+                in.skipBytes(in.readableBytes());
+                if (request == null) {
+                    Channels.close(context);
+                } else {
+                    sendText(context, request.clusterId(), () -> network.view(request.query()));
+                }
             }
         } else if (magic != ReplacementRequest.MAGIC) {
             in.skipBytes(in.readableBytes());
@@ -132,15 +147,14 @@ final class InboundHandshakeHandler extends ByteToMessageDecoder {
 
     /// Answers a [MemberInfoRequest]. The text is created on a separate thread, because the network
     /// thread also handles heartbeats.
-    private void sendMemberInfo(ChannelHandlerContext context, @Nullable MemberInfoRequest request) {
-        if (request == null || request.clusterId() != network.identity().clusterId()) {
+    private void sendText(ChannelHandlerContext context, long clusterId, Supplier<String> text) {
+        if (clusterId != network.identity().clusterId()) {
             Channels.close(context);
             return;
         }
         Thread.ofVirtual()
                 .name("member-info")
-                .start(() -> context.writeAndFlush(
-                                Unpooled.wrappedBuffer(ClusterInfo.withHead(network.memberInfo(request.topic()))))
+                .start(() -> context.writeAndFlush(Unpooled.wrappedBuffer(ClusterInfo.withHead(text.get())))
                         .addListener(ChannelFutureListener.CLOSE));
     }
 

@@ -1,6 +1,7 @@
 package io.althing.node.transport;
 
 import io.netty.buffer.ByteBuf;
+import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /// Requests the status of another member, to show the whole cluster in one place. Nothing else
@@ -45,6 +46,45 @@ public record MemberInfoRequest(long clusterId, Topic topic) {
                 }
             }
             return null;
+        }
+    }
+
+    /// Requests a member's part of a view of who uses what. It has its own magic number, the cluster,
+    /// the length of the query (4 bytes), and the query in ASCII. The response has the same format as
+    /// for a topic.
+    ///
+    /// @param query the transport does not interpret it
+    public record ViewQuery(long clusterId, String query) {
+        static final long MAGIC = 0x414c5448_56494557L; // "ALTHVIEW"
+        private static final int HEAD_BYTES = 2 * Long.BYTES + Integer.BYTES;
+        private static final int QUERY_BYTES_MAX = 16 << 10;
+
+        void encode(ByteBuf out) {
+            byte[] text = query.getBytes(StandardCharsets.US_ASCII);
+            out.writeLong(MAGIC).writeLong(clusterId).writeInt(text.length).writeBytes(text);
+        }
+
+        /// Returns whether more bytes must arrive before [#decode] can be called.
+        static boolean isIncomplete(ByteBuf in) {
+            return in.readableBytes() < HEAD_BYTES || isValid(in) && in.readableBytes() < HEAD_BYTES + length(in);
+        }
+
+        /// Decodes a request. Returns null if its length is not valid.
+        static @Nullable ViewQuery decode(ByteBuf in) {
+            int start = in.readerIndex();
+            return isValid(in)
+                    ? new ViewQuery(
+                            in.getLong(start + Long.BYTES),
+                            in.toString(start + HEAD_BYTES, length(in), StandardCharsets.US_ASCII))
+                    : null;
+        }
+
+        private static int length(ByteBuf in) {
+            return in.getInt(in.readerIndex() + 2 * Long.BYTES);
+        }
+
+        private static boolean isValid(ByteBuf in) {
+            return length(in) >= 0 && length(in) <= QUERY_BYTES_MAX;
         }
     }
 

@@ -34,6 +34,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +60,7 @@ public final class NettyPeerNetwork implements PeerNetwork {
     private volatile @Nullable UUID directory;
     private volatile @Nullable PeerListener events;
     private volatile Function<MemberInfoRequest.Topic, String> memberInfoSource = topic -> "";
+    private volatile UnaryOperator<String> viewSource = query -> "";
     private volatile @Nullable ApplicantHandler applicant;
     private volatile boolean isClosed;
 
@@ -301,6 +303,15 @@ public final class NettyPeerNetwork implements PeerNetwork {
     /// called on any thread.
     public void memberInfoSource(Function<MemberInfoRequest.Topic, String> ofThisMember) {
         memberInfoSource = ofThisMember;
+    }
+
+    /// Sets the function that answers each [MemberInfoRequest.ViewQuery]. The function may block.
+    public void viewSource(UnaryOperator<String> ofThisMember) {
+        viewSource = ofThisMember;
+    }
+
+    String view(String query) {
+        return viewSource.apply(query);
     }
 
     String memberInfo(MemberInfoRequest.Topic topic) {

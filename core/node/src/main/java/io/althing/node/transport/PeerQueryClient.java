@@ -70,6 +70,13 @@ public final class PeerQueryClient implements AutoCloseable {
         return text(where, request::encode, timeout);
     }
 
+    /// Asks the member at an endpoint for its part of a view, and returns the text of its response.
+    ///
+    /// @throws IOException if the member does not respond in time, or does not support the request
+    public String ask(Peer.Endpoint where, MemberInfoRequest.ViewQuery request, Duration timeout) throws IOException {
+        return text(where, request::encode, timeout);
+    }
+
     private ClusterInfo clusterInfo(Peer.Endpoint where, Consumer<ByteBuf> request, Duration timeout)
             throws IOException {
         try {

@@ -3,6 +3,7 @@ package io.althing.feature.config;
 import io.althing.feature.config.service.ConfigAccess;
 import io.althing.feature.config.service.ConfigPeriods;
 import io.althing.feature.config.service.ConfigRights;
+import io.althing.feature.config.service.ConfigUse;
 import io.althing.feature.config.service.KeyRotation;
 import io.althing.feature.config.service.ReleaseChanges;
 import io.althing.feature.config.service.SentReleaseReporter;
@@ -19,6 +20,7 @@ import io.althing.feature.config.state.ConfigRequest;
 import io.althing.feature.config.state.ConfigRestore;
 import io.althing.node.encryption.FileCipher;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.activity.view.FeatureUse;
 import io.althing.platform.controller.ControllerSpec;
 import io.althing.platform.endpoint.HttpRoute;
 import io.althing.platform.feature.Feature;
@@ -123,6 +125,11 @@ public final class ConfigFeature implements Feature {
     @Override
     public List<FeatureNames> permissionNames() {
         return List.of(FeatureNames.of(name(), "config/*", "config-*", StoredAccessKeys.PREFIX + "*"));
+    }
+
+    @Override
+    public FeatureUse use() {
+        return new ConfigUse();
     }
 
     @Override

@@ -3,12 +3,14 @@ package io.althing.feature.consul;
 import io.althing.feature.consul.service.ConsulKeyChanges;
 import io.althing.feature.consul.service.ConsulKeysService;
 import io.althing.feature.consul.service.ConsulKeysTarget;
+import io.althing.feature.consul.service.ConsulUse;
 import io.althing.feature.consul.state.Confirmations;
 import io.althing.feature.consul.state.ConsulModule;
 import io.althing.feature.consul.state.ConsulRestore;
 import io.althing.feature.consul.state.ConsulView;
 import io.althing.feature.consul.state.KeyScope;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.activity.view.FeatureUse;
 import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.history.ChangeSource;
@@ -67,6 +69,11 @@ public final class ConsulFeature implements Feature {
     public List<FeatureNames> permissionNames() {
         return List.of(FeatureNames.of(
                 name(), "key/*", "session/*", "event/*", "query/*", "agent/*", "operator", "althing/consul/acl"));
+    }
+
+    @Override
+    public FeatureUse use() {
+        return new ConsulUse();
     }
 
     @Override

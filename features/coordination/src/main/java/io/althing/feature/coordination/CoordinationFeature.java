@@ -1,5 +1,6 @@
 package io.althing.feature.coordination;
 
+import io.althing.feature.coordination.service.CoordinationUse;
 import io.althing.feature.coordination.service.CountersService;
 import io.althing.feature.coordination.service.LocksService;
 import io.althing.feature.coordination.service.RateLimitsService;
@@ -12,6 +13,7 @@ import io.althing.feature.coordination.state.CoordinationTables;
 import io.althing.feature.coordination.state.ResourceType;
 import io.althing.node.Member;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.activity.view.FeatureUse;
 import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
@@ -76,6 +78,11 @@ public final class CoordinationFeature implements Feature {
     @Override
     public List<FeatureNames> permissionNames() {
         return List.of(FeatureNames.of(PermissionSpace.COORDINATION_FEATURE));
+    }
+
+    @Override
+    public FeatureUse use() {
+        return new CoordinationUse();
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.althing.feature.keys;
 
 import io.althing.api.v1.KeyTransactionsGrpc;
 import io.althing.api.v1.ShardsGrpc;
+import io.althing.feature.keys.service.KeysUse;
 import io.althing.feature.keys.service.UnaryMethods;
 import io.althing.feature.keys.service.migration.InitialLoadProgress;
 import io.althing.feature.keys.service.migration.MigrationsService;
@@ -11,6 +12,7 @@ import io.althing.feature.keys.state.KeysOperation;
 import io.althing.feature.keys.state.KeysRestore;
 import io.althing.feature.keys.state.migration.MigrationModule;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.activity.view.FeatureUse;
 import io.althing.platform.controller.ControllerSpec;
 import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
@@ -67,6 +69,11 @@ public final class KeysFeature implements Feature {
         return List.of(
                 FeatureNames.of(PermissionSpace.KEYS_FEATURE),
                 FeatureNames.of("shards", "shards/keys/*", "shards/transactions"));
+    }
+
+    @Override
+    public FeatureUse use() {
+        return new KeysUse();
     }
 
     @Override

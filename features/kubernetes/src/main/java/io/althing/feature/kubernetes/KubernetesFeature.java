@@ -6,6 +6,7 @@ import io.althing.feature.kubernetes.controller.ReconcilerMetrics;
 import io.althing.feature.kubernetes.controller.RootCertificate;
 import io.althing.feature.kubernetes.controller.all.KubernetesControllers;
 import io.althing.feature.kubernetes.nativeapi.KubernetesService;
+import io.althing.feature.kubernetes.nativeapi.ObjectUse;
 import io.althing.feature.kubernetes.nativeapi.SearchedObjects;
 import io.althing.feature.kubernetes.service.ObjectService;
 import io.althing.feature.kubernetes.state.ObjectOperation;
@@ -15,6 +16,7 @@ import io.althing.feature.kubernetes.state.StoredKey;
 import io.althing.feature.kubernetes.webhook.HttpsTransport;
 import io.althing.feature.kubernetes.webhook.IgnoredFailures;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.activity.view.FeatureUse;
 import io.althing.platform.controller.ControllerSpec;
 import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
@@ -89,6 +91,11 @@ public final class KubernetesFeature implements Feature {
     @Override
     public List<FeatureNames> permissionNames() {
         return List.of(FeatureNames.of(name(), "kubernetes/*"));
+    }
+
+    @Override
+    public FeatureUse use() {
+        return new ObjectUse();
     }
 
     @Override

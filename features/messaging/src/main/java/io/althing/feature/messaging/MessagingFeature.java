@@ -2,6 +2,7 @@ package io.althing.feature.messaging;
 
 import io.althing.feature.messaging.service.ConsumerUpkeep;
 import io.althing.feature.messaging.service.MessagingAccess;
+import io.althing.feature.messaging.service.MessagingUse;
 import io.althing.feature.messaging.service.SenderChecks;
 import io.althing.feature.messaging.service.nativeapi.MessagingMetrics;
 import io.althing.feature.messaging.service.nativeapi.MessagingService;
@@ -14,6 +15,7 @@ import io.althing.feature.messaging.state.MessagingRestore;
 import io.althing.feature.messaging.state.entry.MessagingTables;
 import io.althing.feature.messaging.state.model.MessagingNames;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.activity.view.FeatureUse;
 import io.althing.platform.controller.Controller;
 import io.althing.platform.controller.ControllerContext;
 import io.althing.platform.controller.ControllerSpec;
@@ -123,6 +125,11 @@ public final class MessagingFeature implements Feature {
     @Override
     public List<FeatureNames> permissionNames() {
         return List.of(FeatureNames.of(name(), "topic/*", "topic-settings/*", "consumer-group/*"));
+    }
+
+    @Override
+    public FeatureUse use() {
+        return new MessagingUse();
     }
 
     @Override

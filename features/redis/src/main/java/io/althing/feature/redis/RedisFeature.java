@@ -1,12 +1,14 @@
 package io.althing.feature.redis;
 
 import io.althing.feature.redis.service.RedisKeysService;
+import io.althing.feature.redis.service.RedisUse;
 import io.althing.feature.redis.state.RedisModule;
 import io.althing.feature.redis.state.RedisOperation;
 import io.althing.feature.redis.state.data.Expiries;
 import io.althing.feature.redis.state.data.RedisRestore;
 import io.althing.feature.redis.state.data.RedisTables;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.activity.view.FeatureUse;
 import io.althing.platform.controller.ControllerSpec;
 import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
@@ -47,6 +49,11 @@ public final class RedisFeature implements Feature {
     @Override
     public List<FeatureNames> permissionNames() {
         return List.of(FeatureNames.of(name(), "redis/keys/*", "redis/channels/*"));
+    }
+
+    @Override
+    public FeatureUse use() {
+        return new RedisUse();
     }
 
     @Override

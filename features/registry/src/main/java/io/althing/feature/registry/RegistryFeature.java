@@ -1,8 +1,8 @@
 package io.althing.feature.registry;
 
-import io.althing.api.v1.LookActivityResponse;
 import io.althing.feature.registry.service.InstanceChanges;
 import io.althing.feature.registry.service.RegistryMetrics;
+import io.althing.feature.registry.service.RegistryUse;
 import io.althing.feature.registry.service.ServicesTarget;
 import io.althing.feature.registry.service.datacenter.DatacenterFollowers;
 import io.althing.feature.registry.service.datacenter.DatacenterRemoval;
@@ -25,6 +25,7 @@ import io.althing.feature.registry.state.RegistryView;
 import io.althing.feature.registry.state.datacenter.DatacentersModule;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.TargetNetworks;
+import io.althing.platform.activity.view.FeatureUse;
 import io.althing.platform.controller.ControllerSpec;
 import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
@@ -52,8 +53,6 @@ public final class RegistryFeature implements Feature {
             "",
             "networks that health checks of members may connect to, such as 10.0.0.0/8; by default none",
             TargetNetworks::parse);
-
-    private static final int SUBSCRIBERS_SHOWN_MAX = 256;
 
     @Override
     public String name() {
@@ -105,6 +104,11 @@ public final class RegistryFeature implements Feature {
     @Override
     public List<FeatureNames> permissionNames() {
         return List.of(FeatureNames.of(name(), "service/*", "node/*"));
+    }
+
+    @Override
+    public FeatureUse use() {
+        return new RegistryUse();
     }
 
     @Override
@@ -163,12 +167,6 @@ public final class RegistryFeature implements Feature {
         @Override
         public List<BindableService> nativeServices() {
             return List.of(services, new DatacentersService(context));
-        }
-
-        @Override
-        public void describeActivity(LookActivityResponse.Builder activity) {
-            activity.addAllSubscribers(services.subscribers().list(SUBSCRIBERS_SHOWN_MAX))
-                    .setSubscribersTotal(services.subscribers().count());
         }
 
         @Override

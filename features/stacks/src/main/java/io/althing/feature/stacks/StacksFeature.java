@@ -5,6 +5,7 @@ import io.althing.feature.stacks.service.StackKeyRotation;
 import io.althing.feature.stacks.service.StackMetrics;
 import io.althing.feature.stacks.service.StackStore;
 import io.althing.feature.stacks.service.StacksService;
+import io.althing.feature.stacks.service.StacksUse;
 import io.althing.feature.stacks.service.StateLockExpiry;
 import io.althing.feature.stacks.state.StackModule;
 import io.althing.feature.stacks.state.StackNames;
@@ -12,6 +13,7 @@ import io.althing.feature.stacks.state.StackOperation;
 import io.althing.feature.stacks.state.StackRestore;
 import io.althing.feature.stacks.state.StackTables;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.activity.view.FeatureUse;
 import io.althing.platform.controller.ControllerSpec;
 import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
@@ -83,6 +85,11 @@ public final class StacksFeature implements Feature {
     @Override
     public List<FeatureNames> permissionNames() {
         return List.of(FeatureNames.of(name(), "stacks/state/*", "stacks/admin/*", "stacks/approve/*"));
+    }
+
+    @Override
+    public FeatureUse use() {
+        return new StacksUse();
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.althing.feature.transactions.service.ParticipantCaller;
 import io.althing.feature.transactions.service.ParticipantCallers;
 import io.althing.feature.transactions.service.TransactionAccess;
 import io.althing.feature.transactions.service.TransactionCoordinator;
+import io.althing.feature.transactions.service.TransactionsUse;
 import io.althing.feature.transactions.service.UndoLogDeletion;
 import io.althing.feature.transactions.service.nativeapi.TransactionsService;
 import io.althing.feature.transactions.state.TransactionReader;
@@ -13,6 +14,7 @@ import io.althing.feature.transactions.state.TransactionsModule;
 import io.althing.feature.transactions.state.model.Transaction;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.TargetNetworks;
+import io.althing.platform.activity.view.FeatureUse;
 import io.althing.platform.controller.ControllerSpec;
 import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
@@ -98,6 +100,11 @@ public final class TransactionsFeature implements Feature {
     @Override
     public List<FeatureNames> permissionNames() {
         return List.of(FeatureNames.of(name(), "transaction/*", "transaction-worker/*", "transaction-resource/*"));
+    }
+
+    @Override
+    public FeatureUse use() {
+        return new TransactionsUse();
     }
 
     @Override

@@ -3,10 +3,12 @@ package io.althing.feature.zookeeper;
 import io.althing.feature.zookeeper.service.DueZnodes;
 import io.althing.feature.zookeeper.service.ZnodeChanges;
 import io.althing.feature.zookeeper.service.ZnodeSearch;
+import io.althing.feature.zookeeper.service.ZnodeUse;
 import io.althing.feature.zookeeper.service.ZnodesService;
 import io.althing.feature.zookeeper.service.ZnodesTarget;
 import io.althing.feature.zookeeper.state.ZooKeeperModule;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.activity.view.FeatureUse;
 import io.althing.platform.controller.ControllerSpec;
 import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
@@ -75,6 +77,11 @@ public final class ZooKeeperFeature implements Feature {
     @Override
     public List<FeatureNames> permissionNames() {
         return List.of(FeatureNames.of(name(), "/*"));
+    }
+
+    @Override
+    public FeatureUse use() {
+        return new ZnodeUse();
     }
 
     @Override

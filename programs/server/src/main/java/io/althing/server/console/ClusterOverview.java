@@ -253,10 +253,26 @@ public final class ClusterOverview implements AutoCloseable {
     }
 
     private String ask(List<String> peerUrls, MemberInfoRequest.Topic topic, Duration timeout) throws IOException {
+        return ask(peerUrls, where -> call().ask(where, new MemberInfoRequest(clusterId, topic), timeout));
+    }
+
+    /// Requests another member's part of a view of who uses what.
+    ///
+    /// @throws IOException if the member does not respond; the message has the reason
+    public String viewOf(Member.MemberView other, String query, Duration timeout) throws IOException {
+        var request = new MemberInfoRequest.ViewQuery(clusterId, query);
+        return ask(other.peerUrls(), where -> call().ask(where, request, timeout));
+    }
+
+    private interface Question {
+        String ask(Peer.Endpoint where) throws IOException;
+    }
+
+    private static String ask(List<String> peerUrls, Question question) throws IOException {
         @Nullable IOException failed = null;
         for (String url : peerUrls) {
             try {
-                return call().ask(Peer.Endpoint.of(url), new MemberInfoRequest(clusterId, topic), timeout);
+                return question.ask(Peer.Endpoint.of(url));
             } catch (IOException e) {
                 failed = e;
             }

@@ -6,6 +6,8 @@ import io.althing.node.maintenance.DiskSpaceMonitor;
 import io.althing.node.metrics.EventLoopGuard;
 import io.althing.node.transport.NettyChannels;
 import io.althing.node.transport.NettyPeerNetwork;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.activity.view.ClusterViews;
 import io.althing.platform.address.Addresses;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.GrpcEndpoint;
@@ -165,6 +167,7 @@ public final class ClientListener implements AutoCloseable {
         ClusterOverview clusterOverview = new ClusterOverview(
                 member, network, page::text, protocols::activityJson, protocols.traffic(), InstantSource.system());
         listener.clusterOverview = clusterOverview;
+        connectViews(protocols.context(), network, clusterOverview);
         JsonGateway gateway = config.clients().hasGateway() ? protocols.gateway() : null;
         HttpServices http = new HttpServices(
                 pages,
@@ -202,6 +205,14 @@ public final class ClientListener implements AutoCloseable {
             certificates.addFile("standby", source.certificate());
         }
         return certificates;
+    }
+
+    /// Lets the members ask each other for their parts of the views of who uses what.
+    private static void connectViews(ProtocolContext context, NettyPeerNetwork network, ClusterOverview overview) {
+        context.find(ClusterViews.class).ifPresent(views -> {
+            views.connect(overview::viewOf);
+            network.viewSource(views::answer);
+        });
     }
 
     private void listen(

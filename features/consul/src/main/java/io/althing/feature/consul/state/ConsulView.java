@@ -215,6 +215,11 @@ public record ConsulView(KeyspaceView keys) {
         return ENTRIES.all().count(keys);
     }
 
+    /// Returns the range of the rows that store the keys with a prefix.
+    public static KeyRange rowsOfKeys(String prefix) {
+        return ENTRIES.startingWith(prefix).range();
+    }
+
     /// Returns the key that a row in [#changesOfKeys] stores.
     public static String keyOf(Bytes row) {
         return ENTRIES.keyOf(row);

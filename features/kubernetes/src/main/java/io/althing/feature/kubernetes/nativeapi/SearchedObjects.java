@@ -59,12 +59,17 @@ public final class SearchedObjects {
     }
 
     private static boolean isVisible(NameSource.Scope scope, Bytes name) {
+        return allows(scope, "list", name);
+    }
+
+    /// Returns whether the caller may use a verb on all objects of this one's resource and namespace.
+    static boolean allows(NameSource.Scope scope, String verb, Bytes name) {
         String[] path = NameSource.text(name).split("/", -1);
         String[] resource = (path[0] + (path[0].contains(".") ? "" : ".")).split("\\.", 2);
         var authorization = new Authorization(scope.store()::auth, new StoredRoles(scope.keys(ObjectState.NUMBER)));
         return authorization.allows(
                 authorization.userOf(scope.caller()),
-                new AccessRequest("list", resource[1], resource[0], "", path.length == 3 ? path[1] : "", ""));
+                new AccessRequest(verb, resource[1], resource[0], "", path.length == 3 ? path[1] : "", ""));
     }
 
     /// Reads roles and bindings through the keyspace view of the search, so that these reads count

@@ -92,8 +92,13 @@ public final class TransactionReader {
         return locks.stream()
                 .map(BranchSpec::resourceOf)
                 .distinct()
-                .map(resource -> Bytes.utf8("transaction-resource/" + resource))
+                .map(TransactionReader::permissionOfResource)
                 .toList();
+    }
+
+    /// Returns the permission key of a resource, such as a database.
+    public static Bytes permissionOfResource(String resource) {
+        return Bytes.utf8("transaction-resource/" + resource);
     }
 
     private @Nullable Row<String, StoredTransaction> row(String transaction) {

@@ -7,21 +7,30 @@ import io.althing.api.v1.WatchConfigRequest;
 import io.althing.api.v1.WatchConfigResponse;
 import io.althing.api.v1.WatchedConfig;
 import io.althing.feature.config.service.ConfigAccess;
+import io.althing.feature.config.service.ConfigUse;
 import io.althing.feature.config.service.SentReleases;
 import io.althing.feature.config.state.ConfigRefusal;
 import io.althing.feature.config.state.EffectiveConfig;
 import io.althing.feature.config.state.model.ConfigClient;
 import io.althing.feature.config.state.model.NamespaceId;
+import io.althing.platform.activity.NameKind;
+import io.althing.platform.activity.OpenUse;
+import io.althing.platform.activity.RequestActivity;
+import io.althing.platform.activity.UseType;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.read.Subscription;
 import io.althing.platform.scope.ScopeMemory;
+import io.althing.platform.usage.UsageInterceptor;
 import io.althing.store.auth.Caller;
+import io.althing.store.data.Bytes;
 import io.althing.store.data.Limit;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +71,7 @@ final class ConfigWatch implements StreamObserver<WatchConfigRequest> {
     @GuardedBy("this")
     private boolean isOver;
 
+    private final RequestActivity activity = UsageInterceptor.currentActivity();
     private final ScopeMemory memory = ScopeMemory.current();
 
     /// A watched namespace, with the version and the revision that the client has.
@@ -87,6 +97,9 @@ final class ConfigWatch implements StreamObserver<WatchConfigRequest> {
         @Nullable
         Subscription subscription;
 
+        /// The namespace and those that it has inherited from, as the views of who uses what see them.
+        final Map<String, OpenUse> uses = new HashMap<>(2);
+
         Watched(NamespaceId id, WatchedConfig client) {
             this.id = id;
             this.sizeBytes = SUBSCRIPTION_BYTES + 2L * client.getSerializedSize();
@@ -96,6 +109,7 @@ final class ConfigWatch implements StreamObserver<WatchConfigRequest> {
         }
 
         void close() {
+            uses.values().forEach(OpenUse::close);
             if (subscription != null) {
                 subscription.close();
             }
@@ -225,6 +239,7 @@ final class ConfigWatch implements StreamObserver<WatchConfigRequest> {
             // Do not keep the client's revision: a cluster that was restored from a backup may be behind it.
             watched.revision = config == null ? 0 : config.revision();
             ConfigClient described = client;
+            reportFollowing(watched, watched.id.path());
             watched.subscription = access.subscribe(
                     caller,
                     watched.id,
@@ -264,7 +279,25 @@ final class ConfigWatch implements StreamObserver<WatchConfigRequest> {
         watched.isKnown = true;
         watched.version = version;
         isIdle = false;
-        out.onNext(response.get());
+        WatchConfigResponse sent = response.get();
+        Set<String> paths = ConfigUse.pathsOf(sent.getConfigs(0));
+        watched.uses.entrySet().removeIf(each -> {
+            boolean isGone = !paths.contains(each.getKey());
+            if (isGone) {
+                each.getValue().close();
+            }
+            return isGone;
+        });
+        for (String path : paths) {
+            activity.read(NameKind.CONFIG, path);
+            reportFollowing(watched, path);
+        }
+        out.onNext(sent);
+    }
+
+    private void reportFollowing(Watched watched, String path) {
+        watched.uses.computeIfAbsent(
+                path, _ -> activity.open(UseType.FOLLOW, NameKind.CONFIG, Bytes.utf8(path), false));
     }
 
     /// Lists the client among the clients of each watched namespace.

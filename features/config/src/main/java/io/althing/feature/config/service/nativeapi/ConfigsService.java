@@ -35,15 +35,19 @@ import io.althing.api.v1.StartCanaryRequest;
 import io.althing.api.v1.WatchConfigRequest;
 import io.althing.api.v1.WatchConfigResponse;
 import io.althing.feature.config.service.ConfigAccess;
+import io.althing.feature.config.service.ConfigUse;
 import io.althing.feature.config.service.SentReleases;
 import io.althing.feature.config.state.ConfigOperation;
 import io.althing.feature.config.state.ConfigPermission;
 import io.althing.feature.config.state.model.ConfigClient;
 import io.althing.node.ClockStatus;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.activity.NameKind;
+import io.althing.platform.activity.RequestActivity;
 import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.RequiredField;
+import io.althing.platform.usage.UsageInterceptor;
 import io.althing.store.auth.Caller;
 import io.althing.store.cluster.FeatureLevel;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -106,11 +110,16 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
 
     @Override
     public void get(GetConfigRequest request, StreamObserver<ClientConfig> call) {
+        RequestActivity activity = UsageInterceptor.currentActivity();
         respondToCaller(call, caller -> {
             var id = ConfigMessages.namespace(request.getNamespace());
             var client = ConfigMessages.client(request.getClient(), caller);
-            return access.read(caller, id, client, request.getKnownRevision())
-                    .thenApply(config -> ConfigMessages.message(id, config));
+            return access.read(caller, id, client, request.getKnownRevision()).thenApply(config -> {
+                ClientConfig sent = ConfigMessages.message(id, config);
+                // The first path is that of the request, which has been reported already.
+                ConfigUse.pathsOf(sent).stream().skip(1).forEach(path -> activity.read(NameKind.CONFIG, path));
+                return sent;
+            });
         });
     }
 

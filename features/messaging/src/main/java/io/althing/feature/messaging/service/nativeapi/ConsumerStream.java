@@ -12,11 +12,16 @@ import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.Delivery;
 import io.althing.node.Outcome;
 import io.althing.node.WriteSource;
+import io.althing.platform.activity.NameKind;
+import io.althing.platform.activity.RequestActivity;
+import io.althing.platform.activity.UseType;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.error.RequestException;
 import io.althing.platform.scope.ScopeMemory;
+import io.althing.platform.usage.UsageInterceptor;
 import io.althing.store.auth.Caller;
+import io.althing.store.data.Bytes;
 import io.althing.store.data.Limit;
 import io.althing.store.memory.MemoryLease;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -72,6 +77,7 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
     private final ServerCallStreamObserver<ConsumeResponse> out;
     private final Consumer<ConsumerStream> ended;
     private final ConsumerLease lease;
+    private final RequestActivity activity = UsageInterceptor.currentActivity();
     private final ScopeMemory memory = ScopeMemory.current();
 
     @GuardedBy("this")
@@ -157,6 +163,8 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
             // Do not respond yet. A response would tell the client that it is being served before the cluster has
             // accepted its request.
             first = request;
+            activity.open(UseType.FOLLOW, NameKind.TOPIC, Bytes.utf8(request.getTopic()), false);
+            activity.open(UseType.FOLLOW, NameKind.GROUP, Bytes.utf8(request.getGroup()), false);
             groupRevision = request.getGroupRevision();
             unsettled = new SettlementBatch(access, request.getTopic(), request.getGroup());
         }

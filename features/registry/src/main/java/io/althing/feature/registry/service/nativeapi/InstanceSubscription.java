@@ -1,6 +1,5 @@
 package io.althing.feature.registry.service.nativeapi;
 
-import io.althing.api.v1.ServiceSubscriber;
 import io.althing.api.v1.SubscribeRequest;
 import io.althing.api.v1.SubscribeResponse;
 import io.althing.feature.registry.state.InstanceChange;
@@ -11,6 +10,9 @@ import io.althing.feature.registry.state.datacenter.Datacenter;
 import io.althing.feature.registry.state.datacenter.RegistryLocation;
 import io.althing.platform.Datacenters;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.activity.NameKind;
+import io.althing.platform.activity.RequestActivity;
+import io.althing.platform.activity.UseType;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.read.ChangeFeed;
@@ -19,8 +21,8 @@ import io.althing.platform.read.ReadPermission;
 import io.althing.platform.read.StateAccess;
 import io.althing.platform.read.Subscription;
 import io.althing.platform.scope.ScopeMemory;
+import io.althing.platform.usage.UsageInterceptor;
 import io.althing.store.auth.Caller;
-import io.althing.store.cluster.RequestOrigin;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.KeyspaceView;
@@ -52,6 +54,7 @@ final class InstanceSubscription implements StreamObserver<SubscribeRequest>, Ch
     private volatile RegistryLocation registry = RegistryLocation.LOCAL;
     private volatile long confirmedRevision;
     private @Nullable Subscription watch;
+    private final RequestActivity activity = UsageInterceptor.currentActivity();
     private final ScopeMemory memory = ScopeMemory.current();
     private long changesBytes;
     private long sentRevision;
@@ -85,19 +88,6 @@ final class InstanceSubscription implements StreamObserver<SubscribeRequest>, Ch
     /// does not delay a local drain.
     String group() {
         return registry.isCopy() ? service + '\0' + registry.datacenter() : service;
-    }
-
-    ServiceSubscriber describe() {
-        var message = ServiceSubscriber.newBuilder().setService(service);
-        String user = caller.user();
-        if (user != null) {
-            message.setUser(user);
-        }
-        RequestOrigin origin = caller.origin();
-        if (origin != null) {
-            message.setClient(origin.address()).setSinceMillis(origin.atMillis());
-        }
-        return message.build();
     }
 
     /// Returns the highest revision that the client has confirmed. The client uses the state of
@@ -134,7 +124,10 @@ final class InstanceSubscription implements StreamObserver<SubscribeRequest>, Ch
         subscribers.add(this);
         var permission = permission();
         access().read(caller, permission, consistencyOf(registry), keys -> first(keys, request))
-                .thenAccept(first -> start(first, permission))
+                .thenAccept(first -> {
+                    activity.open(UseType.FOLLOW, NameKind.SERVICE, Bytes.utf8(service), false);
+                    start(first, permission);
+                })
                 .exceptionally(this::failed);
     }
 

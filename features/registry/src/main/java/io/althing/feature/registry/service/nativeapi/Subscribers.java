@@ -1,13 +1,11 @@
 package io.althing.feature.registry.service.nativeapi;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.althing.api.v1.ServiceSubscriber;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 
 /// Tracks the subscriptions at this member, and the revisions that their clients have confirmed.
 /// Thread-safe.
@@ -93,15 +91,5 @@ public final class Subscribers {
 
     public synchronized int count() {
         return subscriptions.values().stream().mapToInt(Set::size).sum();
-    }
-
-    /// Returns at most `limit` subscriptions, ordered by service.
-    public synchronized List<ServiceSubscriber> list(int limit) {
-        return new TreeMap<>(subscriptions)
-                .values().stream()
-                        .flatMap(Set::stream)
-                        .limit(limit)
-                        .map(InstanceSubscription::describe)
-                        .toList();
     }
 }
