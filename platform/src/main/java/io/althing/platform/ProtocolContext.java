@@ -49,7 +49,6 @@ import io.althing.store.memory.MemoryPool;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import java.time.InstantSource;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -101,7 +100,7 @@ public final class ProtocolContext implements AutoCloseable {
     private final CacheFirstReads cacheFirstReads;
     private final ArrivalOrder arrivalOrder;
     private final MemberControllers controllers;
-    private final Map<Class<?>, Object> shared;
+    private final SharedObjects shared;
 
     public ProtocolContext(Member member, ProtocolOptions options) {
         this.member = member;
@@ -109,7 +108,7 @@ public final class ProtocolContext implements AutoCloseable {
         this.authentications = new ConcurrentSkipListMap<>();
         this.revisionTimes = new RevisionTimes();
         this.blockingExecutor = ScopedThreads.virtual("blocking task");
-        this.shared = new HashMap<>();
+        this.shared = new SharedObjects();
         responseMemory().limit(options.allResponsesBytes(), options.oneResponseBytes());
         options.warnIfLimited(responseMemory().bytesMax());
         chargeStore(member);
@@ -270,22 +269,13 @@ public final class ProtocolContext implements AutoCloseable {
     /// such as a client of another system. The first call creates it with `create`. If it is
     /// [AutoCloseable], it is closed with this context.
     public <T> T shared(Class<T> type, Function<ProtocolContext, T> create) {
-        synchronized (shared) {
-            var found = shared.get(type);
-            if (found == null) {
-                found = create.apply(this);
-                shared.put(type, found);
-            }
-            return type.cast(found);
-        }
+        return shared.get(type, () -> create.apply(this));
     }
 
     /// Returns the shared instance of `type` if [#shared] or [#provide] has already set one. Never
     /// creates an instance.
     public <T> Optional<T> find(Class<T> type) {
-        synchronized (shared) {
-            return Optional.ofNullable(type.cast(shared.get(type)));
-        }
+        return shared.find(type);
     }
 
     /// Sets the instance of `type` that [#shared] returns, for example one that depends on a
@@ -294,11 +284,7 @@ public final class ProtocolContext implements AutoCloseable {
     ///
     /// @throws IllegalStateException if an instance of `type` has already been created or provided
     public <T> void provide(Class<T> type, T value) {
-        synchronized (shared) {
-            if (shared.putIfAbsent(type, value) != null) {
-                throw new IllegalStateException(type.getName() + " was used before it was provided");
-            }
-        }
+        shared.provide(type, value);
     }
 
     private Object provided(Class<?> type) {
@@ -480,24 +466,12 @@ public final class ProtocolContext implements AutoCloseable {
     @Override
     public void close() {
         controllers.close();
-        synchronized (shared) {
-            shared.values().forEach(ProtocolContext::close);
-        }
+        shared.close();
         timers.shutdownNow();
         stateReaders.close();
         passwordHasher.close();
         watchExecutor.shutdown();
         backgroundExecutor.shutdownNow();
         blockingExecutor.shutdownNow();
-    }
-
-    private static void close(Object each) {
-        if (each instanceof AutoCloseable closeable) {
-            try {
-                closeable.close();
-            } catch (Exception e) {
-                throw new IllegalStateException("cannot close " + each, e);
-            }
-        }
     }
 }
