@@ -19,6 +19,8 @@ import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -206,8 +208,17 @@ class RepairTest {
 
         assertRejoins(victim);
 
-        Polling.await("the end of the abstention", () -> cluster.logs().contains("event=rejoined"));
-        assertThat(Files.readString(cluster.log(victim))).contains("event=old_data_noticed");
+        Polling.await("the end of the abstention", () -> wholeLog(victim).contains("event=rejoined"));
+        assertThat(wholeLog(victim)).contains("event=old_data_noticed");
+    }
+
+    /// Unlike `cluster.logs()`, this still has a line after the member has written many more.
+    private static String wholeLog(int member) {
+        try {
+            return new String(Files.readAllBytes(cluster.log(member)), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static String logOfRefusal(int victim) throws IOException {
