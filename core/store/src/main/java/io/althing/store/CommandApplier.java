@@ -148,6 +148,13 @@ final class CommandApplier {
         return switch (command) {
             case AuthChange change -> TeamDelegation.teamOf(pendingState.auth(), change, modules.caller());
             case Command.ModuleRequest request -> modules.teamOf(request);
+            case Command.Batch(var commands)
+            when pendingState.membership().featureLevel() >= FeatureLevel.THIRD
+                    && commands.size() == 1
+                    && commands.getFirst() instanceof Command.Transaction transaction
+                    && transaction.success().size() == 1
+                    && transaction.success().getFirst() instanceof Command.DeleteRange delete ->
+                pendingState.auth().teams().ofKeys(delete.range());
             case Command.RecordAudit(var action)
             when action.isRefusal() ->
                 pendingState

@@ -2,6 +2,8 @@ package io.althing.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.client.Waiting;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.testkit.TestCluster;
 import io.althing.testkit.redis.RespClient;
 import java.io.IOException;
@@ -48,8 +50,8 @@ class RedisLocksTest {
             assertThat(CliRunner.of(cluster).run("lock", "list").out().lines().skip(1))
                     .satisfiesExactly(
                             line -> assertThat(line)
-                                    .matches("report +redis +1 +- +web-1 +" + token
-                                            + " +\\d.* database 2 +127.0.0.1.*, reporter"),
+                                    .matches("report +redis +1 +\\? +web-1 +" + token
+                                            + " +\\d.* database 2 +reporter from 127.0.0.1.*"),
                             line -> assertThat(line).contains("shared", "web-3:17", "127.0.0.1"),
                             line -> assertThat(line).contains("stuck", "web-2", "never expires"));
             assertThat(CliRunner.of(cluster)
@@ -58,10 +60,19 @@ class RedisLocksTest {
                     .contains("\"kind\":\"redis\"", "\"holders\":[\"web-2\"]");
 
             CliRunner ctl = CliRunner.of(cluster);
-            assertThat(ctl.run("lock", "show", "report").out()).containsPattern("2 +web-1 +" + token);
+            assertThat(ctl.run("lock", "show", "report").out()).containsPattern("web-1 +" + token + " .* database 2");
             assertThat(ctl.run("lock", "show", "rep").out()).contains("rep is not held");
+            redis.run("SELECT 3");
+            redis.run("SET report web-9 NX");
             assertThat(ctl.run("lock", "release", "report", "--force", "--yes").err())
-                    .contains("redis-cli -n 2 DEL");
+                    .contains("--database");
+            Waiting.until(() -> cluster.member(0).store().membership().featureLevel() >= FeatureLevel.THIRD);
+            assertThat(ctl.run("lock", "release", "report", "--database", "2", "--force", "--yes")
+                            .out())
+                    .contains("released by force from web-1");
+            assertThat(althing.coordinationAdmin().redisLocks("re"))
+                    .extracting("database")
+                    .containsExactly(3);
         }
     }
 }

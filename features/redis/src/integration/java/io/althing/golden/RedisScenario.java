@@ -68,6 +68,12 @@ record RedisScenario(Recording log) {
         assertThat(((RedisResult) result.response()).replies())
                 .hasSameSizeAs(commands)
                 .noneMatch(RedisReply.Failure.class::isInstance);
+        // One holder loses the hash, and then the others do.
+        long revision = result.revision();
+        for (Bytes field : List.of(Bytes.utf8("i"), Bytes.EMPTY)) {
+            var release = new RedisOperation.ForceRelease(2, Bytes.utf8("hash"), field, revision);
+            revision = log.write(RedisModule.MACHINE, release).revision();
+        }
         log.write(RedisModule.MACHINE, new RedisOperation.RemoveExpired());
     }
 

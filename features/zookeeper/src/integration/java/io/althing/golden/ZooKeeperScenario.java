@@ -50,6 +50,8 @@ record ZooKeeperScenario(Recording log) {
 
         SessionAttachment closed = attach(new CreateSession(Recording.LONG, PASSWORD, "192.0.2.2:1"));
         write(closed, create("/app/closed", NodeKind.EPHEMERAL));
+        var lock = new Write(closed, List.of(), false, List.of(create("/app/lock", NodeKind.EPHEMERAL)));
+        write(new ZooKeeperRequest.ForceRelease("/app/lock", ((ZooKeeperResponse.Done) write(lock)).zxid()));
         write(new DeleteDue());
         write(new CloseSession(closed));
     }

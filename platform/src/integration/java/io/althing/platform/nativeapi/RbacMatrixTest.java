@@ -82,6 +82,7 @@ import io.althing.api.v1.ListNamespacesRequest;
 import io.althing.api.v1.ListNodesRequest;
 import io.althing.api.v1.ListPermissionFeaturesRequest;
 import io.althing.api.v1.ListResourcesRequest;
+import io.althing.api.v1.ListScheduledRequest;
 import io.althing.api.v1.ListServicesRequest;
 import io.althing.api.v1.ListSessionsRequest;
 import io.althing.api.v1.ListTeamsRequest;
@@ -114,6 +115,7 @@ import io.althing.api.v1.ReadTeamDataRequest;
 import io.althing.api.v1.RegisterInstanceRequest;
 import io.althing.api.v1.RegisterTaskNodeRequest;
 import io.althing.api.v1.ReleaseDraftRequest;
+import io.althing.api.v1.ReleaseHeldLockRequest;
 import io.althing.api.v1.ReleaseRequest;
 import io.althing.api.v1.RemoveConfigRequest;
 import io.althing.api.v1.ReplayDeadLettersRequest;
@@ -487,6 +489,12 @@ class RbacMatrixTest {
         for (String call : List.of("Kinds", "List", "History", "Restore", "Rollout")) {
             rules.put("althing.v1.Kubernetes/" + call, new Rule(Needs.LOGIN, Empty.getDefaultInstance()));
         }
+        rules.put("althing.v1.HeldLocks/List", new Rule(Needs.LOGIN, Empty.getDefaultInstance()));
+        var hold = ReleaseHeldLockRequest.newBuilder()
+                .setKind("lock")
+                .setName(bytes("k"))
+                .setHolder("1");
+        rules.put("althing.v1.HeldLocks/Release", new Rule(Needs.WRITE, hold.build()));
         rules.put("althing.v1.Changes/List", new Rule(Needs.LOGIN, Empty.getDefaultInstance()));
         rules.put(
                 "althing.v1.Changes/Versions",
@@ -1049,6 +1057,11 @@ class RbacMatrixTest {
                 new Rule(
                         Needs.READ,
                         FindMessagesRequest.newBuilder().setTopic("k").build()));
+        rules.put(
+                "althing.v1.Messaging/ListScheduled",
+                new Rule(
+                        Needs.READ,
+                        ListScheduledRequest.newBuilder().setTopic("k").build()));
         rules.put(
                 "althing.v1.Messaging/Trace",
                 new Rule(

@@ -4,6 +4,7 @@ import io.althing.platform.ProtocolContext;
 import io.althing.platform.activity.view.FeatureUse;
 import io.althing.platform.controller.ControllerSpec;
 import io.althing.platform.history.ChangeSource;
+import io.althing.platform.lock.LockSource;
 import io.althing.platform.migration.InitialDataWriter;
 import io.althing.platform.migration.MigrationTarget;
 import io.althing.platform.permission.FeatureNames;
@@ -78,6 +79,11 @@ public interface Feature {
 
     /// Returns the sources that explain this feature's changes in the list of recent changes.
     default List<ChangeSource> changeSources(ProtocolContext context) {
+        return List.of();
+    }
+
+    /// Returns the sources through which the list of all locks finds this feature's locks.
+    default List<LockSource> lockSources(ProtocolContext context) {
         return List.of();
     }
 

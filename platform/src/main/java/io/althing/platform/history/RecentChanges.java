@@ -15,7 +15,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Reads one page of the recent changes. It merges the histories of all sources and the audit log
@@ -70,7 +72,11 @@ final class RecentChanges {
     }
 
     private boolean isWanted(PastChange change) {
-        return request.getUser().isEmpty() || request.getUser().equals(change.getUser());
+        String part = request.getName().toLowerCase(Locale.ROOT);
+        return (request.getUser().isEmpty() || request.getUser().equals(change.getUser()))
+                && (part.isEmpty()
+                        || Stream.of(change.getName().toStringUtf8(), change.getInstance())
+                                .anyMatch(name -> name.toLowerCase(Locale.ROOT).contains(part)));
     }
 
     ListChangesResponse read() {

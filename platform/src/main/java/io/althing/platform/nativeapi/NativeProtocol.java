@@ -19,6 +19,7 @@ import io.althing.platform.grpc.ErrorInterceptor;
 import io.althing.platform.grpc.JsonRoute;
 import io.althing.platform.history.ChangesService;
 import io.althing.platform.history.LeaderRecorder;
+import io.althing.platform.lock.HeldLocksService;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.platform.search.SearchService;
@@ -68,6 +69,11 @@ final class NativeProtocol implements Protocol, ActivitySource {
                                 .flatMap(feature -> feature.changeSources(context).stream())
                                 .toList(),
                         Features.installed().stream().map(Feature::teamNames).toList()),
+                new HeldLocksService(
+                        context,
+                        Features.installed().stream()
+                                .flatMap(feature -> feature.lockSources(context).stream())
+                                .toList()),
                 new SearchService(
                         member,
                         Features.installed().stream()

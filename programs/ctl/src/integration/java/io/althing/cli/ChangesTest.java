@@ -11,6 +11,9 @@ import io.althing.api.v1.PastChange;
 import io.althing.api.v1.RestoreVersionRequest;
 import io.althing.client.Althing;
 import io.althing.client.Waiting;
+import io.althing.feature.registry.state.RegistryModule;
+import io.althing.feature.registry.state.RegistryView;
+import io.althing.feature.registry.state.model.CheckKind;
 import io.althing.testkit.TestCluster;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -230,7 +233,7 @@ class ChangesTest {
     }
 
     @Test
-    void anInstanceIsRestoredWhileItIsRegistered() throws Exception {
+    void anInstanceIsRestoredAlsoAfterItsRemoval() throws Exception {
         String body = "{\"Name\":\"shop-web\",\"Check\":{\"TTL\":\"1h\",\"Status\":\"passing\"},\"Port\":";
         consulPut("agent/service/register", body + "80}");
         consulPut("agent/service/register", body + "81}");
@@ -243,7 +246,66 @@ class ChangesTest {
                 .as("the end of the check's timer is no cause")
                 .startsWith("deleted,sam,consul,REQUEST")
                 .endsWith("created,sam,consul,REQUEST");
-        assertThat(run("sam", revert).err()).contains("register it again");
+        assertThat(run("rita", revert).code()).isNotZero();
+        ctl("sam", revert.replaceFirst(" --kind .*", ""));
+        var registry = new RegistryView(cluster.member(0).store().keys(RegistryModule.NUMBER));
+        var instance = registry.instances("shop-web").getFirst().value().definition();
+        assertThat(instance.port()).isEqualTo(80);
+        assertThat(registry.checks(instance.id()))
+                .singleElement()
+                .satisfies(
+                        check -> assertThat(check.value().definition().kind()).isEqualTo(CheckKind.TTL));
+    }
+
+    @Test
+    void aRemovedInstanceReturnsWithItsNode() throws Exception {
+        ctl("sam", "services register shop-lone 10.0.0.5:80 --id shop-lone1");
+        ctl("sam", "services deregister shop-lone shop-lone1 --yes");
+        consulPut("catalog/register", """
+                {"Node":"shop-far","Address":"10.0.0.7","Service":{"Service":"shop-old","Port":90},
+                 "Check":{"Name":"shop-disk","Status":"warning"}}""");
+        consulPut("catalog/deregister", "{\"Node\":\"shop-far\"}");
+        for (String service : List.of("shop-lone", "shop-old")) {
+            ctl(
+                    "sam",
+                    "revert " + service + " "
+                            + history("service", service).get(1).getRevision());
+        }
+        var registry = new RegistryView(cluster.member(0).store().keys(RegistryModule.NUMBER));
+        assertThat(Stream.of("shop-lone", "shop-old")
+                        .map(each -> registry.instances(each).getFirst().value()))
+                .extracting(each -> each.host() + " " + each.health())
+                .containsExactly("10.0.0.5 PASSING", "10.0.0.7 WARNING");
+    }
+
+    @Test
+    void aHistoryIsFoundWithoutItsKindAndChangesByAPartOfTheirName() {
+        ctl("sam", "zk create /shop/found first");
+        ctl("sam", "zk set /shop/found second");
+        ctl("sam", "consul put shop/found of-consul");
+        ctl("sam", "services register shop-found 10.0.0.5:80 --id shop-found1");
+        assertThat(ctl("rita", "log /shop/found")).contains("-first\n    +second");
+        assertThat(ctl("rita", "log shop/found")).contains("of-consul");
+        assertThat(ctl("rita", "log shop-found")).contains("port: 80");
+        ctl(
+                "sam",
+                "revert /shop/found "
+                        + history("znode", "/shop/found").getLast().getRevision());
+        assertThat(ctl("sam", "zk get /shop/found")).contains("first");
+
+        ctl("sam", "put shop/found of-etcd");
+        var both = run("rita", "log shop/found");
+        assertThat(both.out()).contains("of-etcd").doesNotContain("of-consul");
+        assertThat(both.err()).contains("--kind consul-key");
+        ctl("sam", "topic create shop-mails");
+        assertThat(run("sam", "log shop-mails").err()).contains("is of the kind topic");
+        assertThat(run("bea", "log /shop/found").err()).contains("permission denied");
+
+        ctl("sam", "put shop/other value");
+        assertThat(ctl("rita", "changes --name FOUND -o json").lines())
+                .allMatch(line -> line.contains("found"))
+                .filteredOn(line -> !line.contains("cluster"))
+                .hasSize(6);
     }
 
     private static List<String> changeEverything(String team, String user, Path folder) throws Exception {

@@ -63,6 +63,10 @@ enum SampleResponses {
     }
 
     private Object value(Message.Builder message, FieldDescriptor field, String path) {
+        if (path.equals("ListHeldLocksResponse.locks.kind")) {
+            // The recordings have the kinds of version 1.0, which `ctl` reads with other calls.
+            return "lock";
+        }
         Object restricted = RESTRICTED.keySet().stream()
                 .filter(path::endsWith)
                 .map(RESTRICTED::get)

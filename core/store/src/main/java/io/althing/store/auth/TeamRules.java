@@ -1,5 +1,6 @@
 package io.althing.store.auth;
 
+import io.althing.store.data.KeyRange;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -174,6 +175,15 @@ public final class TeamRules {
         int dash = name.indexOf('-');
         var team = new Team(dash < 0 ? name : name.substring(0, dash));
         return Team.isName(team.name()) && exists(team) ? team : null;
+    }
+
+    /// Returns the team whose name begins a range of the keys of clients, if that team may write the
+    /// range. Otherwise returns null.
+    public @Nullable Team ofKeys(KeyRange range) {
+        return ofName(range.from().toString().replaceFirst("^/", "").split("/", 2)[0]) instanceof Team team
+                        && permissions(team).mayWrite(PermissionSpace.KEYS, range)
+                ? team
+                : null;
     }
 
     /// Returns the team for which a caller works, which is the one whose limits apply. Returns null

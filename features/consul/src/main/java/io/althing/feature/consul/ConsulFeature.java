@@ -3,6 +3,7 @@ package io.althing.feature.consul;
 import io.althing.feature.consul.service.ConsulKeyChanges;
 import io.althing.feature.consul.service.ConsulKeysService;
 import io.althing.feature.consul.service.ConsulKeysTarget;
+import io.althing.feature.consul.service.ConsulLocks;
 import io.althing.feature.consul.service.ConsulUse;
 import io.althing.feature.consul.state.Confirmations;
 import io.althing.feature.consul.state.ConsulModule;
@@ -14,6 +15,7 @@ import io.althing.platform.activity.view.FeatureUse;
 import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.history.ChangeSource;
+import io.althing.platform.lock.LockSource;
 import io.althing.platform.migration.MigrationTarget;
 import io.althing.platform.permission.FeatureNames;
 import io.althing.platform.read.ReadPermission;
@@ -63,6 +65,11 @@ public final class ConsulFeature implements Feature {
     @Override
     public List<MigrationTarget> migrationTargets() {
         return List.of(new ConsulKeysTarget());
+    }
+
+    @Override
+    public List<LockSource> lockSources(ProtocolContext context) {
+        return List.of(new ConsulLocks());
     }
 
     @Override

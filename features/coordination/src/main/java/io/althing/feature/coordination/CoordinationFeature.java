@@ -3,6 +3,7 @@ package io.althing.feature.coordination;
 import io.althing.feature.coordination.service.CoordinationUse;
 import io.althing.feature.coordination.service.CountersService;
 import io.althing.feature.coordination.service.LocksService;
+import io.althing.feature.coordination.service.NativeLocks;
 import io.althing.feature.coordination.service.RateLimitsService;
 import io.althing.feature.coordination.service.SessionsService;
 import io.althing.feature.coordination.service.WorkerNumbersService;
@@ -17,6 +18,7 @@ import io.althing.platform.activity.view.FeatureUse;
 import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
+import io.althing.platform.lock.LockSource;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.permission.FeatureNames;
 import io.althing.platform.read.ReadPermission;
@@ -73,6 +75,13 @@ public final class CoordinationFeature implements Feature {
                 kind,
                 (scope, prefix) -> names.apply(scope.keys(CoordinationModule.NUMBER), Bytes.utf8(prefix)),
                 (scope, name) -> scope.may(ReadPermission.of(PermissionSpace.COORDINATION, name)));
+    }
+
+    @Override
+    public List<LockSource> lockSources(ProtocolContext context) {
+        return Stream.of(ResourceType.values())
+                .<LockSource>map(NativeLocks::new)
+                .toList();
     }
 
     @Override

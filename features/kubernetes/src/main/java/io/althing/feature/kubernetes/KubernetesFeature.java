@@ -6,6 +6,7 @@ import io.althing.feature.kubernetes.controller.ReconcilerMetrics;
 import io.althing.feature.kubernetes.controller.RootCertificate;
 import io.althing.feature.kubernetes.controller.all.KubernetesControllers;
 import io.althing.feature.kubernetes.nativeapi.KubernetesService;
+import io.althing.feature.kubernetes.nativeapi.LeaseLocks;
 import io.althing.feature.kubernetes.nativeapi.ObjectUse;
 import io.althing.feature.kubernetes.nativeapi.SearchedObjects;
 import io.althing.feature.kubernetes.service.ObjectService;
@@ -20,6 +21,7 @@ import io.althing.platform.activity.view.FeatureUse;
 import io.althing.platform.controller.ControllerSpec;
 import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
+import io.althing.platform.lock.LockSource;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.permission.FeatureNames;
 import io.althing.platform.search.NameSource;
@@ -86,6 +88,11 @@ public final class KubernetesFeature implements Feature {
         var all = new ArrayList<ProtocolSetting<?>>(ControllerSettings.SETTINGS);
         all.add(HttpsTransport.NETWORKS);
         return all;
+    }
+
+    @Override
+    public List<LockSource> lockSources(ProtocolContext context) {
+        return List.of(new LeaseLocks(context));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.althing.feature.redis;
 
 import io.althing.feature.redis.service.RedisKeysService;
+import io.althing.feature.redis.service.RedisLocks;
 import io.althing.feature.redis.service.RedisUse;
 import io.althing.feature.redis.state.RedisModule;
 import io.althing.feature.redis.state.RedisOperation;
@@ -12,6 +13,7 @@ import io.althing.platform.activity.view.FeatureUse;
 import io.althing.platform.controller.ControllerSpec;
 import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
+import io.althing.platform.lock.LockSource;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.permission.FeatureNames;
 import io.althing.platform.read.StateAccess;
@@ -44,6 +46,11 @@ public final class RedisFeature implements Feature {
                 RedisTables.REMOVAL_PERIOD_MILLIS,
                 Expiries::nextMillis,
                 new RedisOperation.RemoveExpired()));
+    }
+
+    @Override
+    public List<LockSource> lockSources(ProtocolContext context) {
+        return List.of(new RedisLocks(context.member()::time));
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.althing.feature.stacks.service.StackStore;
 import io.althing.feature.stacks.service.StacksService;
 import io.althing.feature.stacks.service.StacksUse;
 import io.althing.feature.stacks.service.StateLockExpiry;
+import io.althing.feature.stacks.service.StateLocks;
 import io.althing.feature.stacks.state.StackModule;
 import io.althing.feature.stacks.state.StackNames;
 import io.althing.feature.stacks.state.StackOperation;
@@ -17,6 +18,7 @@ import io.althing.platform.activity.view.FeatureUse;
 import io.althing.platform.controller.ControllerSpec;
 import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
+import io.althing.platform.lock.LockSource;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.permission.FeatureNames;
 import io.althing.platform.read.StateAccess;
@@ -80,6 +82,11 @@ public final class StacksFeature implements Feature {
         return StackTables.DATA_KEYS.all().values(store.keys(StackModule.NUMBER), StoredDataKey.ROWS_MAX).stream()
                 .map(key -> new StoredDataKey(name(), key.masterKey(), key.wrapped()))
                 .toList();
+    }
+
+    @Override
+    public List<LockSource> lockSources(ProtocolContext context) {
+        return List.of(new StateLocks());
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.althing.feature.transactions;
 
 import io.althing.feature.transactions.service.CoordinatorSettings;
+import io.althing.feature.transactions.service.HeldRows;
 import io.althing.feature.transactions.service.ParticipantCaller;
 import io.althing.feature.transactions.service.ParticipantCallers;
 import io.althing.feature.transactions.service.TransactionAccess;
@@ -18,6 +19,7 @@ import io.althing.platform.activity.view.FeatureUse;
 import io.althing.platform.controller.ControllerSpec;
 import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
+import io.althing.platform.lock.LockSource;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.permission.FeatureNames;
 import io.althing.platform.search.NameSource;
@@ -95,6 +97,11 @@ public final class TransactionsFeature implements Feature {
     @Override
     public List<ProtocolSetting<?>> settings() {
         return List.of(PARTICIPANT_NETWORKS, PARTICIPANT_CALLS_PER_SECOND, TRANSACTION_RETENTION);
+    }
+
+    @Override
+    public List<LockSource> lockSources(ProtocolContext context) {
+        return List.of(new HeldRows());
     }
 
     @Override

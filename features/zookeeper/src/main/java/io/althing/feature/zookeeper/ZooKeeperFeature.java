@@ -2,6 +2,7 @@ package io.althing.feature.zookeeper;
 
 import io.althing.feature.zookeeper.service.DueZnodes;
 import io.althing.feature.zookeeper.service.ZnodeChanges;
+import io.althing.feature.zookeeper.service.ZnodeLocks;
 import io.althing.feature.zookeeper.service.ZnodeSearch;
 import io.althing.feature.zookeeper.service.ZnodeUse;
 import io.althing.feature.zookeeper.service.ZnodesService;
@@ -13,6 +14,7 @@ import io.althing.platform.controller.ControllerSpec;
 import io.althing.platform.feature.Feature;
 import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.history.ChangeSource;
+import io.althing.platform.lock.LockSource;
 import io.althing.platform.migration.MigrationTarget;
 import io.althing.platform.permission.FeatureNames;
 import io.althing.platform.search.NameSource;
@@ -72,6 +74,11 @@ public final class ZooKeeperFeature implements Feature {
     @Override
     public List<ControllerSpec> controllers() {
         return List.of(new ControllerSpec("due-znodes", ControllerSpec.Placement.LEADER_PROPOSING, DueZnodes::new));
+    }
+
+    @Override
+    public List<LockSource> lockSources(ProtocolContext context) {
+        return List.of(new ZnodeLocks());
     }
 
     @Override

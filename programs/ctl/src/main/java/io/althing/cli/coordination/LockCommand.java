@@ -36,10 +36,7 @@ public final class LockCommand extends CtlCommand {
         return CommandGroup.below(
                 new LockCommand(),
                 Subcommand.of(
-                        "list",
-                        LockListCommand::new,
-                        "Show locks, semaphores, elections and barriers that are held or waited for,"
-                                + " and Redis' locks."),
+                        "list", LockListCommand::new, "Show the locks of all protocols that are held or waited for."),
                 Subcommand.of(
                         "show",
                         LockShowCommand::new,
@@ -48,7 +45,7 @@ public final class LockCommand extends CtlCommand {
                         "release",
                         LockReleaseCommand::new,
                         "Release a lock of another client by force, and grant it to the next waiter."
-                                + " The holder learns of it with its next heartbeat; until then only a check of"
+                                + " The holder may continue to work, and then only a check of"
                                 + " its fencing token stops its writes. The audit log records the release."));
     }
 

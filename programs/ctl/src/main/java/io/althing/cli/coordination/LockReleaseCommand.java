@@ -1,5 +1,9 @@
 package io.althing.cli.coordination;
 
+import io.althing.api.v1.HeldLock;
+import io.althing.api.v1.HeldLocksGrpc;
+import io.althing.api.v1.LockClaim;
+import io.althing.api.v1.ReleaseHeldLockRequest;
 import io.althing.cli.command.Argument;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
@@ -8,9 +12,11 @@ import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
 import io.althing.client.Althing;
 import io.althing.client.admin.HeldResource;
-import io.althing.client.admin.RedisLock;
+import io.althing.client.admin.ResourceKind;
 import io.althing.client.error.NotHeldException;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /// Releases a lock of another client by force.
@@ -18,6 +24,9 @@ final class LockReleaseCommand extends ClusterCommand {
     private final Argument<String> name = parameter("NAME");
     private final Argument<Boolean> isForced = flag("--force", "required, because the holder may still be working");
     private final Argument<String> session = option("--session", "ID", "session of the holder, if there are several");
+
+    private final Argument<Integer> database =
+            option("--database", "N", "database of a Redis lock, if several have the name", Integer.class);
     private final ResourceKindOption of = include(new ResourceKindOption());
     private final Confirmation confirmation = confirmation();
 
@@ -27,23 +36,93 @@ final class LockReleaseCommand extends ClusterCommand {
             throw CommandFailure.misused("the holder normally releases its lock itself, and may still be working;"
                     + " to release the lock anyway, use --force");
         }
-        HeldResource found =
-                althing.coordinationAdmin().resource(of.kind(), name.get()).await();
-        List<RedisLock> ofRedis = LockListCommand.redisLocksFor(althing, found);
-        if (!ofRedis.isEmpty()) {
-            throw CommandFailure.failed("a client of Redis holds " + EscapedText.cell(name.get())
-                    + ", so nothing was released; delete the key with `redis-cli -n "
-                    + ofRedis.getFirst().database() + " DEL NAME`");
+        Optional<HeldResource> own = of.nativeResource(althing, name.get());
+        if (own.isPresent() && own.get().holdersTotal() > 0) {
+            release(althing, own.get(), of.nativeKind().orElseThrow());
+            return;
         }
-        HeldResource.Holder holder = holder(found, session.get().isEmpty() ? 0 : LeaseId.read(session.get()));
+        List<HeldLock> found = AllLocks.named(althing, of.word(), name.get()).stream()
+                .filter(each -> each.getHoldersTotal() > 0)
+                .toList();
+        List<String> kinds = found.stream().map(HeldLock::getKind).distinct().toList();
+        if (kinds.isEmpty()) {
+            throw CommandFailure.failed(
+                    "no client holds the " + of.nativeKind().map(Json::word).orElse("lock") + " "
+                            + EscapedText.cell(name.get()) + ": nothing was released");
+        } else if (kinds.size() > 1) {
+            throw CommandFailure.misused("several kinds of lock have this name: choose one with --kind "
+                    + EscapedText.line(String.join(" or ", kinds)));
+        }
+        ResourceKindOption.nativeKindOf(kinds.getFirst())
+                .ifPresentOrElse(
+                        kind -> release(althing, resource(althing, kind), kind), () -> release(althing, found));
+    }
+
+    private HeldResource resource(Althing althing, ResourceKind kind) {
+        return althing.coordinationAdmin().resource(kind, name.get()).await();
+    }
+
+    /// Releases the lock of another protocol. One name can be several locks in Redis' databases.
+    private void release(Althing althing, List<HeldLock> found) {
+        var meant = found.stream()
+                .flatMap(lock -> lock.getHoldersList().stream().map(holder -> Map.entry(lock, holder)))
+                .filter(each -> session.get().isEmpty()
+                        || AllLocks.holderOf(each.getValue()).equals(session.get()))
+                .filter(each ->
+                        !database.isPresent() || database.get() == each.getKey().getDatabase())
+                .toList();
+        List<String> holders = meant.stream()
+                .map(each -> AllLocks.holderOf(each.getValue()))
+                .distinct()
+                .toList();
+        if (meant.isEmpty()) {
+            throw CommandFailure.failed("this client does not hold " + AllLocks.title(found.getFirst())
+                    + ": nothing was released; `lock show` shows the holders");
+        } else if (meant.stream()
+                        .map(each -> each.getKey().getDatabase())
+                        .distinct()
+                        .count()
+                > 1) {
+            throw CommandFailure.misused("several Redis databases have this lock: choose one with --database N");
+        } else if (holders.size() > 1) {
+            throw CommandFailure.misused(meant.size() + " clients hold " + AllLocks.title(found.getFirst())
+                    + ": choose one with --session ID, such as "
+                    + EscapedText.line(String.join(" or ", holders.subList(0, Math.min(3, holders.size())))));
+        }
+        HeldLock lock = meant.getFirst().getKey();
+        LockClaim holder = meant.getFirst().getValue();
+        if (!lock.getReleaseAdvice().isEmpty()) {
+            throw CommandFailure.failed(AllLocks.title(lock) + " cannot be released by force. "
+                    + EscapedText.line(lock.getReleaseAdvice()));
+        }
+        String client = AllLocks.client(holder);
+        String from = EscapedText.cell(holders.getFirst()) + (client.isEmpty() ? "" : " (" + client + ")");
+        confirmation.ask("release " + AllLocks.title(lock) + " by force from " + from + ", which may not notice it");
+        var request = ReleaseHeldLockRequest.newBuilder()
+                .setKind(lock.getKind())
+                .setName(lock.getName())
+                .setHolder(holder.getId());
+        long revision = althing.call(HeldLocksGrpc.getReleaseMethod(), request.build())
+                .await()
+                .getRevision();
+        commonOptions.print(
+                "released by force from " + from + " at revision " + revision,
+                Json.of("revision", revision)
+                        .with("session", holder.getSession())
+                        .with("token", holder.getToken()));
+    }
+
+    /// Releases a native resource with the call of version 1.0, which older members serve too.
+    private void release(Althing althing, HeldResource found, ResourceKind kind) {
+        HeldResource.Holder holder = holder(found, kind, session.get().isEmpty() ? 0 : LeaseId.read(session.get()));
         String from = "session " + LeaseId.show(holder.session())
                 + (holder.label().isEmpty() ? "" : " (" + EscapedText.cell(holder.label()) + ")");
-        confirmation.ask("release the " + Json.word(of.kind()) + " " + EscapedText.cell(name.get()) + " of"
+        confirmation.ask("release the " + Json.word(kind) + " " + EscapedText.cell(name.get()) + " of"
                 + " " + from + " by force"
                 + ", token " + holder.token() + ", which learns of it only with its next heartbeat");
         try {
             long revision = althing.coordinationAdmin()
-                    .forceRelease(of.kind(), name.get(), holder)
+                    .forceRelease(kind, name.get(), holder)
                     .await();
             commonOptions.print(
                     "released by force from " + from + " at revision " + revision,
@@ -56,11 +135,11 @@ final class LockReleaseCommand extends ClusterCommand {
         }
     }
 
-    private HeldResource.Holder holder(HeldResource found, long wanted) {
+    private HeldResource.Holder holder(HeldResource found, ResourceKind kind, long wanted) {
         List<HeldResource.Holder> meant = found.holders().stream()
                 .filter(each -> wanted == 0 || each.session() == wanted)
                 .toList();
-        String what = "the " + Json.word(of.kind()) + " " + EscapedText.cell(name.get());
+        String what = "the " + Json.word(kind) + " " + EscapedText.cell(name.get());
         if (meant.isEmpty()) {
             throw CommandFailure.failed(
                     (session.get().isEmpty() ? "no client holds " : "session " + session + " does not" + " hold ")

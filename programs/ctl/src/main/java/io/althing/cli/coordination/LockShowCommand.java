@@ -1,61 +1,95 @@
 package io.althing.cli.coordination;
 
+import io.althing.api.v1.HeldLock;
+import io.althing.api.v1.LockClaim;
 import io.althing.cli.command.Argument;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.LeaseId;
 import io.althing.cli.terminal.EscapedText;
+import io.althing.cli.terminal.InstantFormat;
 import io.althing.cli.terminal.Json;
 import io.althing.cli.terminal.TextTable;
 import io.althing.client.Althing;
 import io.althing.client.admin.HeldResource;
 import io.althing.client.admin.RedisLock;
-import java.time.Instant;
+import io.althing.client.admin.ResourceKind;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
-/// Shows the holders and waiters of a lock.
+/// Shows the holders and waiters of a lock of any protocol.
 final class LockShowCommand extends ClusterCommand {
     private final Argument<String> name = parameter("NAME");
     private final ResourceKindOption of = include(new ResourceKindOption());
 
     @Override
     protected void execute(Althing althing) {
-        HeldResource found =
-                althing.coordinationAdmin().resource(of.kind(), name.get()).await();
-        List<RedisLock> ofRedis = LockListCommand.redisLocksFor(althing, found);
-        if (!ofRedis.isEmpty()) {
-            show(ofRedis);
-        } else if (commonOptions.isStructured()) {
-            commonOptions.print(Json.from(found));
-        } else if (found.holdersTotal() == 0 && found.waitingTotal() == 0) {
+        Optional<HeldResource> own = of.nativeResource(althing, name.get());
+        if (own.isPresent() && own.get().holdersTotal() + own.get().waitingTotal() > 0) {
+            show(own.get());
+            return;
+        }
+        List<HeldLock> found = AllLocks.named(althing, of.word(), name.get());
+        for (HeldLock lock : found) {
+            if (found.size() > 1 || !lock.getKind().equals(of.word())) {
+                commonOptions.printNote(AllLocks.title(lock));
+            }
+            ResourceKindOption.nativeKindOf(lock.getKind())
+                    .ifPresentOrElse(kind -> show(resource(althing, kind)), () -> show(althing, lock));
+        }
+        if (found.isEmpty() && commonOptions.isStructured()) {
+            own.ifPresent(this::show);
+        } else if (found.isEmpty()) {
             commonOptions.print(name + " is not held");
-        } else {
-            show(found);
         }
     }
 
-    private void show(List<RedisLock> locks) {
-        if (commonOptions.isStructured()) {
-            locks.forEach(each -> commonOptions.print(Json.from(each)));
-            return;
-        }
-        try (TextTable textTable =
-                commonOptions.table("REDIS DATABASE", "HOLDER", "TOKEN", "FOR", "EXPIRES", "CLIENT")) {
-            for (RedisLock lock : locks) {
-                for (String holder : lock.holders()) {
-                    textTable.row(
-                            String.valueOf(lock.database()),
-                            EscapedText.cell(holder),
-                            String.valueOf(lock.token()),
-                            ResourceFormat.age(Optional.of(lock.since())),
-                            lock.expiresAt().map(Instant::toString).orElse("never"),
-                            EscapedText.line(lock.client()));
+    private HeldResource resource(Althing althing, ResourceKind kind) {
+        return althing.coordinationAdmin().resource(kind, name.get()).await();
+    }
+
+    private void show(Althing althing, HeldLock lock) {
+        if (commonOptions.isStructured() && AllLocks.hasOldJson(lock)) {
+            try (Stream<RedisLock> all = althing.coordinationAdmin().redisLocks(name.get())) {
+                all.filter(each -> each.name().equals(name.get()) && each.database() == lock.getDatabase())
+                        .forEach(each -> commonOptions.print(Json.from(each)));
+            }
+        } else if (commonOptions.isStructured()) {
+            commonOptions.print(AllLocks.json(lock));
+        } else {
+            try (TextTable table =
+                    commonOptions.table("PLACE", "SESSION", "TOKEN", "FOR", "EXPIRES", "LABEL", "CLIENT")) {
+                lock.getHoldersList()
+                        .forEach(each -> table.row(cells(each.getShared() ? "sharer" : "holder", lock, each)));
+                for (int i = 0; i < lock.getWaitingCount(); i++) {
+                    table.row(cells("waits " + (i + 1), lock, lock.getWaiting(i)));
                 }
+            }
+            printUnseen(
+                    lock.getHoldersTotal() + lock.getWaitingTotal() - lock.getHoldersCount() - lock.getWaitingCount());
+            if (lock.getHasUnknownWaiters()) {
+                commonOptions.printNote("the cluster does not store who waits for this lock");
             }
         }
     }
 
+    private static String[] cells(String place, HeldLock lock, LockClaim claim) {
+        return new String[] {
+            place,
+            EscapedText.cell(AllLocks.holderOf(claim)),
+            AllLocks.token(claim),
+            AllLocks.age(claim),
+            AllLocks.time(claim.getExpiresAtMillis()).map(InstantFormat::of).orElse("-"),
+            place.startsWith("waits") ? EscapedText.cell(claim.getLabel()) : AllLocks.label(lock, claim),
+            AllLocks.client(claim)
+        };
+    }
+
     private void show(HeldResource found) {
+        if (commonOptions.isStructured()) {
+            commonOptions.print(Json.from(found));
+            return;
+        }
         try (TextTable textTable =
                 commonOptions.table("PLACE", "SESSION", "TOKEN", "FOR", "PRIORITY", "LABEL", "CLIENT")) {
             for (HeldResource.Holder each : found.holders()) {
@@ -81,10 +115,13 @@ final class LockShowCommand extends ClusterCommand {
                         ResourceFormat.client(each.client()));
             }
         }
-        int unseen = found.holdersTotal()
+        printUnseen(found.holdersTotal()
                 + found.waitingTotal()
                 - found.holders().size()
-                - found.waiting().size();
+                - found.waiting().size());
+    }
+
+    private void printUnseen(int unseen) {
         if (unseen > 0) {
             commonOptions.printNote(unseen + " more are not listed");
         }

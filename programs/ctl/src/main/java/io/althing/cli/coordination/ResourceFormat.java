@@ -17,10 +17,11 @@ final class ResourceFormat {
 
     /// Returns an escaped text such as `billing on web-3 from 10.0.0.7 as ann`.
     static String client(OpenSession.Client client) {
-        String text = client.application()
-                + part(" on ", client.host())
-                + part(" from ", client.address())
-                + part(" as ", client.user());
+        return client(client.application(), client.host(), client.address(), client.user());
+    }
+
+    static String client(String application, String host, String address, String user) {
+        String text = application + part(" on ", host) + part(" from ", address) + part(" as ", user);
         return EscapedText.line(text.strip());
     }
 

@@ -21,6 +21,7 @@ import java.util.TreeSet;
 public final class ChangesCommand extends ClusterCommand {
     private final Argument<String> since =
             option("--since", "TIME", "15m (the default), 2h or 3d ago, or a date or time", "15m");
+    private final Argument<String> name = option("--name", "TEXT", "changes whose name contains this text");
     private final Argument<String> team = option("--team", "NAME", "changes that concern this team");
     private final Argument<String> user = option("--by", "NAME", "changes by this user");
     private final Argument<String> kind =
@@ -32,6 +33,7 @@ public final class ChangesCommand extends ClusterCommand {
         CommandFailure.requireAtLeast(1, "--limit", limit.get());
         var request = ListChangesRequest.newBuilder()
                 .setPeriodMillis(periodMillis())
+                .setName(name.get())
                 .setTeam(team.get())
                 .setUser(user.get())
                 .setKind(kind.get());

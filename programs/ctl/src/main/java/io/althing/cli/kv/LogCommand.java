@@ -14,11 +14,12 @@ import io.althing.cli.terminal.LineDiff;
 import io.althing.client.Althing;
 import io.althing.client.kv.Bytes;
 import java.time.Instant;
+import java.util.List;
 
 /// Shows the history of a key, a znode, a Consul key or a service.
 public final class LogCommand extends CtlCommand {
     private final Argument<String> key = parameter("KEY");
-    private final Argument<String> kind = option("--kind", "KIND", KeyHistory.KIND_HELP, "key");
+    private final Argument<String> kind = option("--kind", "KIND", KeyHistory.KIND_HELP);
     private final Argument<Long> limit =
             option("--limit", "N", "number of revisions, the newest first; 1000 by default", 1000L);
 
@@ -26,27 +27,40 @@ public final class LogCommand extends CtlCommand {
     public Integer call() {
         CommandFailure.requireAtLeast(1, "--limit", limit.get());
         Bytes name = commonOptions.key(key.get());
-        long shown = 0;
         try (Althing althing = commonOptions.connect()) {
-            for (var pages = KeyHistory.pages(althing, kind.get(), name).iterator(); pages.hasNext(); ) {
-                ListVersionsResponse page = pages.next();
-                for (PastVersion version : page.getVersionsList()) {
-                    if (++shown > limit.get()) {
-                        commonOptions.printNote("older revisions are not shown; --limit shows more");
-                        return 0;
-                    }
-                    show(version, version.getChange().getRevision() <= page.getCompactedRevision());
+            String found = KeyHistory.kindsOf(althing, kind.get(), name, _ -> true)
+                    .findFirst()
+                    .orElse("");
+            if (found.isEmpty() || show(althing, found, name) == 0) {
+                throw KeyHistory.notFound(althing, kind.get(), name);
+            }
+            if (kind.get().isEmpty() && !commonOptions.isStructured()) {
+                List<String> others = KeyHistory.otherKindsOf(althing, found, name);
+                if (!found.equals("key") || !others.isEmpty()) {
+                    commonOptions.printNote("this is the history of the " + found
+                            + (others.isEmpty()
+                                    ? ""
+                                    : "; the name has another one with --kind " + String.join(" or ", others)));
                 }
             }
         }
-        if (shown == 0) {
-            throw CommandFailure.failed("there is no " + kind + " '" + EscapedText.escaped(name)
-                    + "', and the cluster has no history of it; "
-                    + (kind.get().equals("key")
-                            ? "`althing ctl ls` shows what there is"
-                            : "`althing ctl changes` shows what has changed"));
-        }
         return 0;
+    }
+
+    /// Prints the history of one kind, and returns how many versions it has found.
+    private long show(Althing althing, String ofKind, Bytes name) {
+        long shown = 0;
+        for (var pages = KeyHistory.pages(althing, ofKind, name).iterator(); pages.hasNext(); ) {
+            ListVersionsResponse page = pages.next();
+            for (PastVersion version : page.getVersionsList()) {
+                if (++shown > limit.get()) {
+                    commonOptions.printNote("older revisions are not shown; --limit shows more");
+                    return shown;
+                }
+                show(version, version.getChange().getRevision() <= page.getCompactedRevision());
+            }
+        }
+        return shown;
     }
 
     private void show(PastVersion version, boolean isCompacted) {

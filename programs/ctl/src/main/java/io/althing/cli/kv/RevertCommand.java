@@ -7,33 +7,62 @@ import io.althing.cli.command.Argument;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
 import io.althing.client.Althing;
+import io.althing.client.kv.Bytes;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// Writes an earlier value of a key, a znode, a Consul key or a service instance again.
 public final class RevertCommand extends ClusterCommand {
     private final Argument<String> key = parameter("KEY");
     private final Argument<Long> revision =
             parameter("REVISION", "the revision that wrote the value, as `log` shows it", Long.class);
-    private final Argument<String> kind = option("--kind", "KIND", KeyHistory.KIND_HELP, "key");
-    private final Argument<String> instance = option("--instance", "NODE/ID", "the instance, if the kind is service");
+    private final Argument<String> kind = option("--kind", "KIND", KeyHistory.KIND_HELP);
+    private final Argument<String> instance =
+            option("--instance", "NODE/ID", "the instance of a service, if the revision has changed several");
 
     @Override
     protected void execute(Althing althing) {
-        if (kind.get().equals("service") == instance.get().isEmpty()) {
-            throw CommandFailure.misused("use --kind service and --instance together");
+        Bytes name = commonOptions.key(key.get());
+        Predicate<PastVersion> isMeant = version -> version.getChange().getRevision() == revision.get();
+        // Without a version at this revision, the member explains what is wrong.
+        String found = KeyHistory.kindsOf(althing, kind.get(), name, isMeant)
+                .findFirst()
+                .or(() -> KeyHistory.kindsOf(althing, "", name, _ -> true).findFirst())
+                .orElseThrow(() -> KeyHistory.notFound(althing, kind.get(), name));
+        if (!found.equals("service") && !instance.get().isEmpty()) {
+            throw CommandFailure.misused("--instance is only for services, and this is a " + found);
         }
-        PastVersion newest = KeyHistory.pages(althing, kind.get(), commonOptions.key(key.get()))
-                .flatMap(page -> page.getVersionsList().stream())
-                .filter(version -> version.getChange().getInstance().equals(instance.get()))
+        String meant = found.equals("service") && instance.get().isEmpty()
+                ? onlyInstance(versions(althing, found, name).filter(isMeant))
+                : instance.get();
+        PastVersion newest = versions(althing, found, name)
+                .filter(version -> version.getChange().getInstance().equals(meant))
                 .findFirst()
                 .orElseThrow(() -> CommandFailure.failed(
                         "the cluster has no history of this name; `althing ctl changes` shows what has changed"));
         var request = RestoreVersionRequest.newBuilder()
-                .setKind(kind.get())
+                .setKind(found)
                 .setName(newest.getChange().getName())
-                .setInstance(instance.get())
+                .setInstance(meant)
                 .setRevision(revision.get())
                 .setCurrentRevision(newest.getCurrentRevision());
         althing.call(ChangesGrpc.getRestoreMethod(), request.build()).await();
         commonOptions.print("restored the value of revision " + revision, "restoredRevision", revision.get());
+    }
+
+    private static Stream<PastVersion> versions(Althing althing, String ofKind, Bytes name) {
+        return KeyHistory.pages(althing, ofKind, name).flatMap(page -> page.getVersionsList().stream());
+    }
+
+    private String onlyInstance(Stream<PastVersion> ofRevision) {
+        List<String> instances =
+                ofRevision.map(version -> version.getChange().getInstance()).toList();
+        if (instances.size() != 1) {
+            throw CommandFailure.misused(
+                    "revision " + revision + " has changed " + instances.size()
+                            + " instances of this service: choose a revision that `log` shows, and one instance with --instance");
+        }
+        return instances.getFirst();
     }
 }

@@ -61,6 +61,10 @@ public final class TopicCommands {
                 Subcommand.of("publish", PublishMessageCommand::new, "Send a message to a topic."),
                 Subcommand.of("read", Read::new, "Show messages of a topic without consuming them."),
                 Subcommand.of(
+                        "delayed",
+                        DelayedMessagesCommand::new,
+                        "Show the delayed messages of a topic that wait for their time."),
+                Subcommand.of(
                         "find", FindMessagesCommand::new, "Show the messages of a topic that have an id or a key."));
     }
 

@@ -211,6 +211,11 @@ public record ConsulView(KeyspaceView keys) {
         return ConsulTables.ENTRIES.startingWith(prefix).scan(keys).map(Row::key);
     }
 
+    /// Returns the rows of the keys with a prefix. The row of a locked key has a lease.
+    public static Slice<String, ?> sliceOfKeys(String prefix) {
+        return ENTRIES.startingWith(prefix);
+    }
+
     public int keyCount() {
         return ENTRIES.all().count(keys);
     }

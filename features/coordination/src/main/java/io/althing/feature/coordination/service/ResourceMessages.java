@@ -148,6 +148,10 @@ public final class ResourceMessages {
 
     /// Describes the client that has opened a session.
     SessionClient.Builder client(long session) {
+        return client(keys, session);
+    }
+
+    static SessionClient.Builder client(KeyspaceView keys, long session) {
         var description = CoordinationTables.SESSIONS.get(keys, session);
         var client = description == null ? null : description.client();
         var message = SessionClient.newBuilder().setUser(description == null ? "" : description.user());

@@ -4,6 +4,7 @@ import io.althing.feature.kubernetes.object.ApiResource;
 import io.althing.feature.kubernetes.object.UserInfo;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.controller.ControllerContext;
+import io.althing.store.cluster.AuditAction;
 
 /// The entry point to the Kubernetes objects at one member. The APIs that it returns do not check
 /// permissions; the caller does that with the package `rbac`. Thread-safe.
@@ -19,6 +20,9 @@ public interface ObjectApis {
     /// users in turn. The futures complete on threads on which callbacks may compute but must not
     /// block. This call is cheap.
     ObjectApi forUser(UserInfo user);
+
+    /// Works like [#forUser(UserInfo)], and records each write in the audit log as this action.
+    ObjectApi forUser(UserInfo user, AuditAction action);
 
     /// Returns the API for a controller. All its work runs on the controller's scheduler, and its
     /// writes are rejected once another member becomes the leader. This call is cheap.

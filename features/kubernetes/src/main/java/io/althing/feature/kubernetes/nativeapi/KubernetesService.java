@@ -109,11 +109,16 @@ public final class KubernetesService extends KubernetesGrpc.KubernetesImplBase {
             ObjectApi api = apis.forUser(user);
             return api.latestResources()
                     .thenCompose(served -> request.apply(new Session(user, api, authorization, served)))
-                    .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                            StageFailures.cause(failure) instanceof ApiStatusException refusal
-                                    ? new RequestException(kindOf(refusal), "althing: " + refusal.getMessage())
-                                    : failure));
+                    .exceptionallyCompose(KubernetesService::asNativeError);
         });
+    }
+
+    /// Translates a status of the Kubernetes API into an error of the native API.
+    static <T> CompletableFuture<T> asNativeError(Throwable failure) {
+        return CompletableFuture.failedFuture(
+                StageFailures.cause(failure) instanceof ApiStatusException refusal
+                        ? new RequestException(kindOf(refusal), "althing: " + refusal.getMessage())
+                        : failure);
     }
 
     private static ErrorKind kindOf(ApiStatusException refusal) {

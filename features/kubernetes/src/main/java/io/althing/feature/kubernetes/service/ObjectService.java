@@ -30,6 +30,7 @@ import io.althing.platform.read.ReadQueue;
 import io.althing.platform.scope.WorkScope;
 import io.althing.platform.secret.ConfiguredKeys;
 import io.althing.store.auth.Caller;
+import io.althing.store.cluster.AuditAction;
 import io.althing.store.data.Limit;
 import io.althing.store.memory.HeapShare;
 import io.althing.store.memory.MemoryPool;
@@ -111,6 +112,11 @@ public final class ObjectService implements ObjectApis, ObjectFaults, MetricsSou
     @Override
     public ObjectApi forUser(UserInfo user) {
         return new ObjectSession(this, clientLinks.apply(user.caller()), user);
+    }
+
+    @Override
+    public ObjectApi forUser(UserInfo user, AuditAction action) {
+        return new ObjectSession(this, clientLinks.apply(user.caller()).recording(action), user);
     }
 
     @Override

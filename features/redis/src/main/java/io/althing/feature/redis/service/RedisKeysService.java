@@ -12,15 +12,14 @@ import io.althing.api.v1.ListRedisLocksRequest;
 import io.althing.api.v1.ListRedisLocksResponse;
 import io.althing.api.v1.RedisKeysGrpc;
 import io.althing.api.v1.RedisLock;
+import io.althing.feature.redis.state.LockKeys;
 import io.althing.feature.redis.state.RedisOperation;
-import io.althing.feature.redis.state.command.RedisNumbers;
 import io.althing.feature.redis.state.data.Expiries;
-import io.althing.feature.redis.state.data.RedisKey;
 import io.althing.feature.redis.state.data.RedisRights;
 import io.althing.feature.redis.state.data.RedisTables;
-import io.althing.feature.redis.state.data.RedisValue;
 import io.althing.platform.grpc.ByteStrings;
 import io.althing.platform.grpc.PageLimit;
+import io.althing.platform.lock.LockReader;
 import io.althing.platform.read.ReadPermission;
 import io.althing.platform.read.StateAccess;
 import io.althing.store.auth.Caller;
@@ -29,22 +28,12 @@ import io.althing.store.data.KeyRange;
 import io.althing.store.module.ClusterTime;
 import io.althing.store.module.KeyspaceView;
 import io.grpc.stub.StreamObserver;
-import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.function.Supplier;
 
 /// Implements the gRPC service `althing.v1.RedisKeys`, which lets operators browse the keys and
 /// locks of Redis clients.
 public final class RedisKeysService extends RedisKeysGrpc.RedisKeysImplBase {
     private static final int HOLDERS_MAX = 10;
-    private static final int HOLDER_BYTES_MAX = 200;
-
-    /// A field in the hash of Redisson's read-write lock that does not name a holder.
-    private static final Bytes MODE = Bytes.utf8("mode");
-
-    /// The field that identifies a Redisson rate limiter. Like a lock, a rate limiter is an
-    /// expiring hash of numbers.
-    private static final Bytes RATE = Bytes.utf8("rate");
 
     private final StateAccess<RedisOperation> state;
     private final Supplier<ClusterTime> clock;
@@ -98,14 +87,15 @@ public final class RedisKeysService extends RedisKeysGrpc.RedisKeysImplBase {
                                 ReadPermission.of(RedisRights.keyOf(
                                         RedisRights.KEYS, row.key().name()))),
                         row -> names.contains(row.key().name())
-                                && !holdersOf(keys, row.key(), row.value()).isEmpty());
+                                && !LockKeys.holdersOf(keys, row.key(), row.value(), HOLDERS_MAX)
+                                        .isEmpty());
         var response = ListRedisLocksResponse.newBuilder().setNextPage(page.token());
         for (var row : page.rows()) {
             response.addLocks(RedisLock.newBuilder()
                     .setDatabase(row.key().database())
                     .setName(row.key().name().toString())
-                    .addAllHolders(holdersOf(keys, row.key(), row.value()).stream()
-                            .map(RedisKeysService::shortened)
+                    .addAllHolders(LockKeys.holdersOf(keys, row.key(), row.value(), HOLDERS_MAX).stream()
+                            .map(LockReader::text)
                             .toList())
                     .setToken(row.modRevision())
                     .setClient(row.value().client())
@@ -114,31 +104,5 @@ public final class RedisKeysService extends RedisKeysGrpc.RedisKeysImplBase {
                             Expiries.dateMillis(keys.time(), row.value().expiresAtMillis())));
         }
         return response.build();
-    }
-
-    private static String shortened(Bytes holder) {
-        return new String(holder.array(), 0, Math.min(holder.length(), HOLDER_BYTES_MAX), StandardCharsets.UTF_8);
-    }
-
-    /// Returns the holders of a key that looks like a lock, or an empty list for any other key.
-    private static List<Bytes> holdersOf(KeyspaceView keys, RedisKey key, RedisValue value) {
-        boolean expires = value.expiresAtMillis() != 0;
-        if (value.isClaimed() && value.type() == RedisValue.Type.STRING) {
-            // A number without an expiry is a counter that was just initialised, not a lock.
-            return expires || RedisNumbers.integerOf(value.text()) == null ? List.of(value.text()) : List.of();
-        }
-        if (!value.isClaimed() || !expires || RedisTables.FIELDS.contains(keys, new RedisTables.Part(key, RATE))) {
-            return List.of();
-        }
-        var fields = RedisTables.FIELDS.where(key).rows(keys, HOLDERS_MAX + 1).stream()
-                .filter(row -> !row.key().name().equals(MODE))
-                .toList();
-        return fields.stream()
-                        .allMatch(row -> RedisNumbers.integerOf(row.value().bytes()) != null)
-                ? fields.stream()
-                        .limit(HOLDERS_MAX)
-                        .map(row -> row.key().name())
-                        .toList()
-                : List.of();
     }
 }

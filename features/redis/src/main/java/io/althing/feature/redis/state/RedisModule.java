@@ -13,6 +13,7 @@ import io.althing.feature.redis.state.data.FieldExpiries;
 import io.althing.feature.redis.state.data.FirstLevelExpiries;
 import io.althing.feature.redis.state.data.RedisDatabase;
 import io.althing.feature.redis.state.data.RedisKey;
+import io.althing.feature.redis.state.data.RedisRights;
 import io.althing.feature.redis.state.data.RedisTables;
 import io.althing.feature.redis.state.data.RedisValue;
 import io.althing.feature.redis.state.reply.RedisReply;
@@ -52,6 +53,12 @@ public final class RedisModule extends TypedStateMachine<RedisOperation> {
             case RedisOperation.Execute execute -> {
                 var database = RedisDatabase.forOperation(keys, execute.database());
                 yield run(execute, database, () -> database.finish(keys.isGrowthLimited() && takesSpace(execute)));
+            }
+            case RedisOperation.ForceRelease release -> {
+                var database = RedisDatabase.forOperation(keys, release.database());
+                LockKeys.forceRelease(database, release.name(), release.field(), release.revision());
+                database.finish(false);
+                yield new RedisResult(true, List.of(), keys.revision(), List.of());
             }
             case RedisOperation.RemoveExpired _ -> {
                 var database = RedisDatabase.forOperation(keys, 0);
@@ -114,9 +121,12 @@ public final class RedisModule extends TypedStateMachine<RedisOperation> {
 
     @Override
     protected List<RangePermission> permissionsOf(RedisOperation operation, KeyspaceView keys) {
-        return operation instanceof RedisOperation.Execute execute
-                ? execute.rights().permissions()
-                : ONLY_CONTROLLERS;
+        return switch (operation) {
+            case RedisOperation.Execute execute -> execute.rights().permissions();
+            case RedisOperation.ForceRelease release ->
+                RangePermission.writing(List.of(RedisRights.keyOf(RedisRights.KEYS, release.name())));
+            case RedisOperation.RemoveExpired _ -> ONLY_CONTROLLERS;
+        };
     }
 
     @Override

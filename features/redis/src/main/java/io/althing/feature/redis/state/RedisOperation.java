@@ -62,9 +62,7 @@ public sealed interface RedisOperation {
 
         @Override
         public void validate() {
-            if (database < 0 || database >= RedisDatabase.COUNT) {
-                throw new IllegalArgumentException("a database has a number from 0 to " + (RedisDatabase.COUNT - 1));
-            }
+            checkDatabase(database);
             for (RedisWords command : commands) {
                 if (command.size() == 0) {
                     throw new IllegalArgumentException("a command needs a name");
@@ -97,4 +95,22 @@ public sealed interface RedisOperation {
 
     /// Removes a bounded number of expired keys.
     record RemoveExpired() implements RedisOperation {}
+
+    /// Takes a lock from one holder for an operator, and wakes Redisson's waiters.
+    ///
+    /// @param field the holder's field, if the lock is a hash that has further holders; otherwise empty
+    /// @param revision the revision of the key's last change. If it has changed since, it stays
+    @Since(3)
+    record ForceRelease(int database, Bytes name, Bytes field, long revision) implements RedisOperation, Validated {
+        @Override
+        public void validate() {
+            checkDatabase(database);
+        }
+    }
+
+    private static void checkDatabase(int database) {
+        if (database < 0 || database >= RedisDatabase.COUNT) {
+            throw new IllegalArgumentException("a database has a number from 0 to " + (RedisDatabase.COUNT - 1));
+        }
+    }
 }

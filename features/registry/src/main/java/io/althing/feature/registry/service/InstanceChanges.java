@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// Explains the changes of service instances, and restores their descriptions.
+/// Explains the changes of service instances, and restores their descriptions or whole instances.
 public record InstanceChanges(StateAccess<RegistryRequest> state) implements ChangeSource.Versioned {
     @Override
     public String kind() {
@@ -84,8 +84,7 @@ public record InstanceChanges(StateAccess<RegistryRequest> state) implements Cha
     @Override
     public CompletableFuture<?> restore(Scope scope, KeyValue version, @Nullable KeyValue current) {
         if (current == null) {
-            throw ErrorKind.FAILED_PRECONDITION.because(
-                    "the instance was removed with its health checks: register it again");
+            return RemovedInstance.register(state, scope, version).thenAccept(InstanceChanges::requireDone);
         }
         if (RegistryView.instanceOf(current).isOverdue()) {
             throw ErrorKind.FAILED_PRECONDITION.because("the instance has expired: let its owner register it again");
@@ -100,10 +99,12 @@ public record InstanceChanges(StateAccess<RegistryRequest> state) implements Cha
                 current.lease(),
                 current.modRevision());
         return state.write(scope.caller(), RegistryRequest.of(put), RegistryResponse.class)
-                .thenAccept(response -> {
-                    if (response instanceof RegistryResponse.Refused refused) {
-                        throw RequestErrors.of(refused.exception());
-                    }
-                });
+                .thenAccept(InstanceChanges::requireDone);
+    }
+
+    private static void requireDone(RegistryResponse response) {
+        if (response instanceof RegistryResponse.Refused refused) {
+            throw RequestErrors.of(refused.exception());
+        }
     }
 }

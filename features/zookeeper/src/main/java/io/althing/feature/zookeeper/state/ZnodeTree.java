@@ -7,6 +7,7 @@ import io.althing.feature.zookeeper.state.TreeTables.DueNode;
 import io.althing.feature.zookeeper.state.TreeTables.NodeKey;
 import io.althing.platform.state.Empty;
 import io.althing.platform.state.Row;
+import io.althing.platform.state.Slice;
 import io.althing.platform.state.Timer;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
@@ -213,6 +214,22 @@ public record ZnodeTree(KeyspaceView keys) {
     /// Returns the steady time after which [#dueNodes] has a node, or [Long#MAX_VALUE] for never.
     public long nextDueMillis() {
         return Timer.nextMillis(TreeTables.DUE_NODES, keys);
+    }
+
+    /// Returns the rows of the nodes whose parent's path begins with a prefix. The row of an
+    /// ephemeral node has a lease.
+    public static Slice<?, ?> rowsOfNodes(String prefixOfParent) {
+        return NODES.startingWith(prefixOfParent);
+    }
+
+    /// Returns the rows of a node's direct children.
+    public static Slice<?, ?> rowsOfChildren(String path) {
+        return TreeTables.children(path);
+    }
+
+    /// Returns the path of the node in a row of [#rowsOfNodes(String)] or [#rowsOfChildren].
+    public static String pathOf(Row<?, ?> row) {
+        return ((NodeKey) row.key()).path();
     }
 
     public static Bytes storedKey(String path) {

@@ -1,5 +1,6 @@
 package io.althing.feature.zookeeper.state;
 
+import io.althing.platform.state.Refusal;
 import io.althing.platform.state.TeamRestore;
 import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.auth.RangePermission;
@@ -72,6 +73,7 @@ public final class ZooKeeperModule extends TypedStateMachine<ZooKeeperRequest> {
                 yield new ZooKeeperResponse.Done(new ZnodeTree(keys).zxid(), List.of());
             }
             case ZooKeeperRequest.Write write -> write(write, keys);
+            case ZooKeeperRequest.ForceRelease release -> forceRelease(release, keys);
             case ZooKeeperRequest.DeleteDue() -> {
                 var tree = new TreeWriter(keys);
                 yield deleted(tree, tree.deleteDue());
@@ -124,6 +126,16 @@ public final class ZooKeeperModule extends TypedStateMachine<ZooKeeperRequest> {
                 new TreeWriter(keys));
     }
 
+    private static ZooKeeperResponse forceRelease(ZooKeeperRequest.ForceRelease release, Workspace keys) {
+        var node = new ZnodeTree(keys).node(release.path());
+        if (node == null || node.kind() != NodeKind.EPHEMERAL || node.czxid() != release.czxid()) {
+            throw Refusal.Kind.ABORTED.because("the node of this holder no longer exists");
+        }
+        var tree = new TreeWriter(keys);
+        tree.delete(release.path());
+        return deleted(tree, List.of(release.path()));
+    }
+
     private interface Step<T> {
         ZooKeeperResponse.OperationResult execute(TreeWriter tree, T operation);
     }
@@ -170,6 +182,8 @@ public final class ZooKeeperModule extends TypedStateMachine<ZooKeeperRequest> {
         return switch (request) {
             case ZooKeeperRequest.Write write ->
                 write.operations().stream().map(ZooKeeperModule::permission).toList();
+            case ZooKeeperRequest.ForceRelease(var path, var _) ->
+                List.of(permission(new TreeOperation.Delete(path, TreeOperation.ANY_VERSION)));
             case ZooKeeperRequest.BeginImport _,
                     ZooKeeperRequest.ImportNodes _,
                     ZooKeeperRequest.DeleteImported _,

@@ -1,5 +1,6 @@
 package io.althing.feature.zookeeper.state;
 
+import io.althing.platform.encoding.Since;
 import io.althing.platform.encoding.Validated;
 import io.althing.store.command.Command;
 import io.althing.store.data.Bytes;
@@ -49,6 +50,13 @@ public sealed interface ZooKeeperRequest {
             operations = List.copyOf(operations);
         }
     }
+
+    /// Deletes an ephemeral node for an operator who releases a lock by force. The member that
+    /// proposes this request has checked the ACLs.
+    ///
+    /// @param czxid the zxid that created the node. A later node with the same path stays
+    @Since(3)
+    record ForceRelease(String path, long czxid) implements ZooKeeperRequest {}
 
     /// Prepares the import of a tree by deleting up to 10,000 existing nodes. `/zookeeper` and the
     /// nodes below it are kept. The results in the response are the deleted nodes. Repeat the

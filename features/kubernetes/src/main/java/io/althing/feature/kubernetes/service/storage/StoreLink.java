@@ -1,6 +1,7 @@
 package io.althing.feature.kubernetes.service.storage;
 
 import io.althing.feature.kubernetes.state.ObjectOperation;
+import io.althing.store.cluster.AuditAction;
 import io.althing.store.command.ModuleResponse;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -21,6 +22,11 @@ public interface StoreLink extends Executor {
     CompletableFuture<?> catchUp();
 
     CompletableFuture<ModuleResponse> write(ObjectOperation operation);
+
+    /// Returns a link whose writes leave this record in the audit log. Only a client's link can.
+    default StoreLink recording(AuditAction action) {
+        throw new IllegalStateException("this link has no client for an audit record");
+    }
 
     /// Returns the executor that reads the events of watches.
     default Executor watchExecutor() {

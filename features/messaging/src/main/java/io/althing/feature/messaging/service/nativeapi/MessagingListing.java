@@ -3,6 +3,8 @@ package io.althing.feature.messaging.service.nativeapi;
 import io.althing.api.v1.GroupDescription;
 import io.althing.api.v1.ListGroupsRequest;
 import io.althing.api.v1.ListGroupsResponse;
+import io.althing.api.v1.ListScheduledRequest;
+import io.althing.api.v1.ListScheduledResponse;
 import io.althing.api.v1.ListTopicsRequest;
 import io.althing.api.v1.ListTopicsResponse;
 import io.althing.api.v1.QueueDescription;
@@ -16,6 +18,7 @@ import io.althing.feature.messaging.state.model.MessagingRefusal;
 import io.althing.feature.messaging.state.model.QueueState;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.platform.read.ReadPermission;
+import io.althing.platform.state.Page;
 import io.althing.store.auth.Caller;
 import java.util.List;
 import java.util.Objects;
@@ -25,6 +28,9 @@ import java.util.Objects;
 record MessagingListing(MessagingAccess access, MessagingReader reader, Caller caller) {
     private static final int LIMIT = 100;
     private static final int LIMIT_MAX = 1_000;
+
+    /// A page of delayed messages ends with the message that exceeds this size.
+    private static final int PAGE_BYTES_MAX = 1 << 20;
 
     private static int limit(int requested) {
         return requested <= 0 ? LIMIT : Math.min(requested, LIMIT_MAX);
@@ -77,6 +83,25 @@ record MessagingListing(MessagingAccess access, MessagingReader reader, Caller c
                 .setFilter(state.filter())
                 .addAllOffsets(reader.offsets(topic, group))
                 .build();
+    }
+
+    ListScheduledResponse scheduled(ListScheduledRequest request) {
+        var page = reader.scheduled(request.getTopic(), request.getPage(), limit(request.getLimit()));
+        var response = ListScheduledResponse.newBuilder().setNextPage(page.token());
+        long bytes = 0;
+        for (var row : page.rows()) {
+            response.addMessagesBuilder()
+                    .setMessage(MessagingMessages.wire(row.value().message()))
+                    .setDueMillis(reader.dueDateOf(row))
+                    .getCancelBuilder()
+                    .setDeliverAtMillis(row.key().dueMillis())
+                    .setScheduled(row.key().number());
+            bytes += row.value().message().sizeBytes();
+            if (bytes > PAGE_BYTES_MAX) {
+                return response.setNextPage(Page.tokenAfter(row)).build();
+            }
+        }
+        return response.build();
     }
 
     ListGroupsResponse groups(ListGroupsRequest request) {

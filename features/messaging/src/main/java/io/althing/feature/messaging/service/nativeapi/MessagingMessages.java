@@ -140,17 +140,20 @@ final class MessagingMessages {
 
     /// Converts a stored message, without the fields that only a delivery has, such as the handle
     /// and the attempt.
+    static TopicMessage.Builder wire(Message message) {
+        return TopicMessage.newBuilder()
+                .setId(message.id())
+                .setOrderKey(message.orderKey())
+                .setTag(message.tag())
+                .addAllKeys(message.keys())
+                .putAllProperties(message.properties())
+                .setBody(ByteStrings.toByteString(message.body()))
+                .setBornMillis(message.bornMillis());
+    }
+
     static ReceivedMessage.Builder wire(StoredMessage stored) {
-        var message = stored.message();
         return ReceivedMessage.newBuilder()
-                .setMessage(TopicMessage.newBuilder()
-                        .setId(message.id())
-                        .setOrderKey(message.orderKey())
-                        .setTag(message.tag())
-                        .addAllKeys(message.keys())
-                        .putAllProperties(message.properties())
-                        .setBody(ByteStrings.toByteString(message.body()))
-                        .setBornMillis(message.bornMillis()))
+                .setMessage(wire(stored.message()))
                 .setPosition(wire(stored.position()))
                 .setStoredMillis(stored.storedMillis());
     }

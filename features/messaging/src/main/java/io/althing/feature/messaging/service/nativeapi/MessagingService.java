@@ -19,6 +19,8 @@ import io.althing.api.v1.FindMessagesRequest;
 import io.althing.api.v1.FindMessagesResponse;
 import io.althing.api.v1.ListGroupsRequest;
 import io.althing.api.v1.ListGroupsResponse;
+import io.althing.api.v1.ListScheduledRequest;
+import io.althing.api.v1.ListScheduledResponse;
 import io.althing.api.v1.ListTopicsRequest;
 import io.althing.api.v1.ListTopicsResponse;
 import io.althing.api.v1.MessagePosition;
@@ -189,6 +191,16 @@ public final class MessagingService extends MessagingGrpc.MessagingImplBase impl
                 .setDeliverAtMillis(storedMillis == request.getDeliverAtMillis() ? 0 : storedMillis)
                 .setRepeated(published.isRepeated())
                 .build();
+    }
+
+    @Override
+    public void listScheduled(ListScheduledRequest request, StreamObserver<ListScheduledResponse> call) {
+        respondToCaller(
+                call,
+                caller -> access.read(
+                        caller,
+                        MessagingAccess.toRead(request.getTopic()),
+                        reader -> new MessagingListing(access, reader, caller).scheduled(request)));
     }
 
     @Override
