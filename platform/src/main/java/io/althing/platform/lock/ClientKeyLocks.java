@@ -34,9 +34,9 @@ import org.jspecify.annotations.Nullable;
 final class ClientKeyLocks implements LockSource {
     private static final HeldLockKind KIND = HeldLockKind.newBuilder()
             .setKind("etcd")
-            .setConvention(
-                    "A key with a lease counts as a lock if it is NAME/LEASE with the lease in hexadecimal, if it"
-                            + " is NAME/read/TIME or NAME/write/TIME, or if its name has a word such as lock or leader.")
+            .setConvention("A key with a lease counts as a lock if it is NAME/LEASE with the lease in hexadecimal,"
+                    + " if it is NAME/read/TIME or NAME/write/TIME, or if its name has a word such as lock"
+                    + " or leader.")
             .setMissingWaiters("Clients that wait for a lock which is one key are not stored.")
             .build();
 
@@ -108,7 +108,7 @@ final class ClientKeyLocks implements LockSource {
             reader.charge(1);
             if (mayRead(reader, pair.key())) {
                 oldest[0] = Math.min(oldest[0], pair.createRevision());
-                if (name.equals(nameOf(pair))) {
+                if (Objects.equals(name, nameOf(pair))) {
                     queue.add(pair);
                 }
             }
@@ -133,7 +133,7 @@ final class ClientKeyLocks implements LockSource {
     private List<HeldLock> findSingle(LockReader reader, Bytes name) {
         List<KeyValue> found =
                 reader.scope().store().rangeWithoutValues(KeyRange.single(name)).pairs();
-        if (!mayRead(reader, name) || found.isEmpty() || !name.equals(nameOf(found.getFirst()))) {
+        if (!mayRead(reader, name) || found.isEmpty() || !Objects.equals(name, nameOf(found.getFirst()))) {
             return List.of();
         }
         var lock = LockReader.lock(this, name, "key with a lease").setHasUnknownWaiters(true);

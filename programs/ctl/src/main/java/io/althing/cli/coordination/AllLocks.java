@@ -32,7 +32,7 @@ final class AllLocks {
         var locks =
                 new TreeSet<>(Comparator.comparing(HeldLock::getName, ByteString.unsignedLexicographicalComparator())
                         .thenComparing(HeldLock::getKind)
-                        .thenComparing(HeldLock::getDatabase)
+                        .thenComparingInt(HeldLock::getDatabase)
                         .thenComparing(HeldLock::getRecipe));
         ListHeldLocksResponse page;
         do {

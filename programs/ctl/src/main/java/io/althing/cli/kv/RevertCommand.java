@@ -59,9 +59,9 @@ public final class RevertCommand extends ClusterCommand {
         List<String> instances =
                 ofRevision.map(version -> version.getChange().getInstance()).toList();
         if (instances.size() != 1) {
-            throw CommandFailure.misused(
-                    "revision " + revision + " has changed " + instances.size()
-                            + " instances of this service: choose a revision that `log` shows, and one instance with --instance");
+            throw CommandFailure.misused("revision " + revision + " has changed " + instances.size()
+                    + " instances of this service: choose a revision that `log` shows,"
+                    + " and one instance with --instance");
         }
         return instances.getFirst();
     }
