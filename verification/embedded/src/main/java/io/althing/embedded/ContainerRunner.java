@@ -2,6 +2,8 @@ package io.althing.embedded;
 
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.CreateContainerCmd;
+import com.github.dockerjava.api.command.InspectContainerResponse.ContainerState;
+import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.model.ExposedPort;
 import com.github.dockerjava.api.model.Ports;
 import java.util.ArrayList;
@@ -99,25 +101,28 @@ final class ContainerRunner implements MemberRunner {
 
     @Override
     public boolean isRunning(int member) {
-        return containers.containsKey(member) && containers.get(member).isRunning();
+        return containers.containsKey(member) && state(member).getRunning();
+    }
+
+    /// Testcontainers' own `isRunning` would report a failure of the engine as a stopped container.
+    private ContainerState state(int member) {
+        return docker.inspectContainerCmd(id(member)).exec().getState();
     }
 
     @Override
-    public int stop(int member) {
-        docker.stopContainerCmd(id(member))
-                .withTimeout(EmbeddedCluster.TIMEOUT_SECONDS)
-                .exec();
-        return awaitExit(member);
+    public void signal(int member, String name) {
+        try {
+            docker.killContainerCmd(id(member)).withSignal(name).exec();
+        } catch (DockerException e) {
+            if (isRunning(member)) {
+                throw e;
+            }
+        }
     }
 
     @Override
-    public void kill(int member) {
-        docker.killContainerCmd(id(member)).exec();
-        awaitExit(member);
-    }
-
-    private int awaitExit(int member) {
-        return docker.waitContainerCmd(id(member)).start().awaitStatusCode();
+    public int exitCode(int member) {
+        return state(member).getExitCodeLong().intValue();
     }
 
     @Override

@@ -29,6 +29,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /// Spring's application context. Members that a class has stopped or paused are running again when the
 /// next class begins. Classes that inject faults or [reset][#reset()] a cluster must not run in parallel
 /// with other classes that use the same cluster.
+///
+/// If more than seven members would run, the least recently used cluster that no running class needs is
+/// stopped. It starts again, with its ports and its data, for the next class that has its settings.
 @Documented
 @Inherited
 @Target(ElementType.TYPE)

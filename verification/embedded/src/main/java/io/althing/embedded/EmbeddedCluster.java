@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
@@ -18,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /// A real cluster for tests, whose members are processes or containers. It serves all protocols on
@@ -31,11 +33,18 @@ import java.util.stream.Collectors;
 /// ```
 ///
 /// The members end and their data is deleted when the cluster is closed or this JVM ends, even if the
-/// JVM is killed. A method that waits throws [IllegalStateException] after three minutes, with the end
-/// of each member's log. A wrong number of a member causes [IllegalArgumentException]. Thread-safe.
+/// JVM is killed. No wait lasts longer than three minutes. It then ends in an [IllegalStateException]
+/// that says what has not happened. A wrong number of a member causes [IllegalArgumentException].
+/// Thread-safe.
 public final class EmbeddedCluster implements AlthingCluster {
     /// Only a failing test waits this long, so the limit is generous enough for a busy machine.
-    static final int TIMEOUT_SECONDS = 180;
+    private static final int TIMEOUT_SECONDS = 180;
+
+    /// A clean stop takes a few seconds.
+    private static final int STOP_SECONDS_MAX = 60;
+
+    /// The logs only explain another failure, so they must not delay it for long.
+    private static final int LOG_SECONDS_MAX = 10;
 
     private static final int POLL_MILLIS = 20;
     private static final int PAGE_TIMEOUT_MILLIS = 3_000;
@@ -43,6 +52,7 @@ public final class EmbeddedCluster implements AlthingCluster {
 
     private final MemberLayout layout;
     private final MemberRunner runner;
+    private final int timeoutSeconds;
     private final Set<Integer> paused = new HashSet<>();
     private boolean isClosed;
 
@@ -50,9 +60,10 @@ public final class EmbeddedCluster implements AlthingCluster {
         void run() throws IOException, InterruptedException;
     }
 
-    private EmbeddedCluster(MemberLayout layout, MemberRunner runner) {
+    EmbeddedCluster(MemberLayout layout, MemberRunner runner, int timeoutSeconds) {
         this.layout = layout;
         this.runner = runner;
+        this.timeoutSeconds = timeoutSeconds;
     }
 
     /// Starts a cluster, and returns when all members serve requests and have the initial data.
@@ -65,7 +76,11 @@ public final class EmbeddedCluster implements AlthingCluster {
         try {
             cluster.heal();
         } catch (RuntimeException e) {
-            cluster.close();
+            try {
+                cluster.close();
+            } catch (RuntimeException later) {
+                e.addSuppressed(later);
+            }
             throw e;
         }
         return cluster;
@@ -74,18 +89,13 @@ public final class EmbeddedCluster implements AlthingCluster {
     private static EmbeddedCluster create(ClusterSettings settings) {
         List<InitSource> init = new ArrayList<>();
         settings.init.forEach(each -> init.add(InitSource.of(each)));
-        try {
+        return TimeLimit.call("prepare a cluster", TIMEOUT_SECONDS, () -> {
             MemberLayout layout = new MemberLayout(settings);
-            return new EmbeddedCluster(
-                    layout,
-                    settings.image.isEmpty()
-                            ? new ProcessRunner(layout, init, ServerArtifact.launcher())
-                            : containers(layout, init, settings.image));
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot prepare a cluster: " + e.getMessage(), e);
-        } catch (InterruptedException e) {
-            throw interrupted(e);
-        }
+            MemberRunner runner = settings.image.isEmpty()
+                    ? new ProcessRunner(layout, init, ServerArtifact.launcher())
+                    : containers(layout, init, settings.image);
+            return new EmbeddedCluster(layout, runner, TIMEOUT_SECONDS);
+        });
     }
 
     private static MemberRunner containers(MemberLayout layout, List<InitSource> init, String image) {
@@ -143,7 +153,7 @@ public final class EmbeddedCluster implements AlthingCluster {
     public synchronized int leader() {
         requireMajority("elect a leader");
         int[] leader = {-1};
-        await("the cluster has a leader", () -> {
+        await(() -> "the cluster has elected no leader", () -> {
             for (int member : awake()) {
                 // A leader that was paused believes that it still leads, until it hears from the others.
                 if (isLeader(member) && isServing(member) && isLeader(member)) {
@@ -158,7 +168,8 @@ public final class EmbeddedCluster implements AlthingCluster {
 
     @Override
     public synchronized boolean isRunning(int member) {
-        return runner.isRunning(checked(member));
+        checked(member);
+        return TimeLimit.call("inspect member " + member, timeoutSeconds, () -> runner.isRunning(member));
     }
 
     @Override
@@ -166,8 +177,8 @@ public final class EmbeddedCluster implements AlthingCluster {
         if (paused.contains(checked(member))) {
             throw new IllegalStateException("member " + member + " is paused");
         }
-        await("member " + member + " serves", () -> {
-            if (!runner.isRunning(member)) {
+        await(() -> "member " + member + " does not serve. Its /readyz says: " + page(member, "/readyz"), () -> {
+            if (!isRunning(member)) {
                 throw new IllegalStateException("member " + member + " is not running" + endsOfLogs());
             }
             requireMajority("serve");
@@ -176,22 +187,41 @@ public final class EmbeddedCluster implements AlthingCluster {
     }
 
     /// {@inheritDoc} For a member that is not running, the result is 0.
+    ///
+    /// @throws IllegalStateException if the member has not stopped after a minute. It is then killed
     @Override
     public synchronized int stop(int member) {
         resume(member);
-        int[] exitCode = {0};
-        if (isRunning(member)) {
-            run("stop member " + member, () -> exitCode[0] = runner.stop(member));
+        if (!isRunning(member)) {
+            return 0;
         }
-        return exitCode[0];
+        int seconds = Math.min(STOP_SECONDS_MAX, timeoutSeconds);
+        // The signal is repeated, because the first process of a container ignores it until it has a handler.
+        for (int i = 0; i < seconds; i++) {
+            signal(member, "TERM");
+            if (isMetWithin(1, () -> !isRunning(member))) {
+                return TimeLimit.call("inspect member " + member, timeoutSeconds, () -> runner.exitCode(member));
+            }
+        }
+        // The JVM then writes the stacks of its threads into the log.
+        signal(member, "QUIT");
+        isMetWithin(1, () -> !isRunning(member));
+        kill(member);
+        throw new IllegalStateException("member " + member + " has not stopped within " + seconds
+                + " s, and was killed. Its threads are listed in log(" + member + ")" + endsOfLogs());
     }
 
     @Override
     public synchronized void kill(int member) {
         if (isRunning(member)) {
-            run("kill member " + member, () -> runner.kill(member));
+            signal(member, "KILL");
+            await(() -> "member " + member + " has not ended after SIGKILL", () -> !isRunning(member));
         }
         paused.remove(member);
+    }
+
+    private void signal(int member, String name) {
+        run("send SIG" + name + " to member " + member, () -> runner.signal(member, name));
     }
 
     @Override
@@ -245,11 +275,11 @@ public final class EmbeddedCluster implements AlthingCluster {
 
     /// Returns all that a member has logged since the start or the last [#reset()].
     public synchronized String log(int member) {
-        try {
-            return runner.log(checked(member));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return log(checked(member), timeoutSeconds);
+    }
+
+    private String log(int member, int seconds) {
+        return TimeLimit.call("read the log of member " + member, seconds, () -> runner.log(member));
     }
 
     /// Kills all members, and deletes their data. A second call has no effect.
@@ -274,7 +304,7 @@ public final class EmbeddedCluster implements AlthingCluster {
     private List<Integer> awake() {
         List<Integer> awake = new ArrayList<>();
         for (int member = 0; member < size(); member++) {
-            if (!paused.contains(member) && runner.isRunning(member)) {
+            if (!paused.contains(member) && isRunning(member)) {
                 awake.add(member);
             }
         }
@@ -298,58 +328,65 @@ public final class EmbeddedCluster implements AlthingCluster {
         return page(member, "/debug/vars").contains("\"StateLeader\"");
     }
 
-    /// Returns the body of a page, or the empty string if the request fails.
+    /// Returns the body of a page with any status, or else the reason why the request has failed.
     private String page(int member, String path) {
         try {
             HttpURLConnection http = (HttpURLConnection)
                     endpoints().get(member).resolve(path).toURL().openConnection(Proxy.NO_PROXY);
             http.setConnectTimeout(PAGE_TIMEOUT_MILLIS);
             http.setReadTimeout(PAGE_TIMEOUT_MILLIS);
-            try (BufferedReader body = new BufferedReader(new InputStreamReader(http.getInputStream(), UTF_8))) {
-                return body.lines().collect(Collectors.joining("\n"));
+            try (InputStream body = http.getResponseCode() < 400 ? http.getInputStream() : http.getErrorStream()) {
+                return body == null
+                        ? ""
+                        : new BufferedReader(new InputStreamReader(body, UTF_8))
+                                .lines()
+                                .collect(Collectors.joining(" "));
             } finally {
                 http.disconnect();
             }
         } catch (IOException | UncheckedIOException notServing) {
-            return "";
+            return notServing.toString();
         }
     }
 
-    private void await(String what, BooleanSupplier condition) {
+    private void await(Supplier<String> failure, BooleanSupplier condition) {
+        if (!isMetWithin(timeoutSeconds, condition)) {
+            throw new IllegalStateException("after " + timeoutSeconds + " s, " + failure.get() + endsOfLogs());
+        }
+    }
+
+    private static boolean isMetWithin(int seconds, BooleanSupplier condition) {
         long beginNanos = System.nanoTime();
         while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - beginNanos > TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS)) {
-                throw new IllegalStateException("not within " + TIMEOUT_SECONDS + " s: " + what + endsOfLogs());
+            if (System.nanoTime() - beginNanos > TimeUnit.SECONDS.toNanos(seconds)) {
+                return false;
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
             if (Thread.currentThread().isInterrupted()) {
-                throw interrupted(new InterruptedException(what));
+                throw TimeLimit.interrupted(new InterruptedException());
             }
         }
+        return true;
     }
 
     private String endsOfLogs() {
         StringBuilder text = new StringBuilder();
         for (int member = 0; member < size(); member++) {
-            List<String> lines = Arrays.asList(log(member).split("\n"));
             text.append("\n--- the end of the log of member ").append(member).append('\n');
-            text.append(String.join("\n", lines.subList(Math.max(0, lines.size() - LOG_LINES), lines.size())));
+            try {
+                List<String> lines = Arrays.asList(log(member, LOG_SECONDS_MAX).split("\n"));
+                text.append(String.join("\n", lines.subList(Math.max(0, lines.size() - LOG_LINES), lines.size())));
+            } catch (RuntimeException e) {
+                text.append(e.getMessage());
+            }
         }
         return text.toString();
     }
 
-    private static void run(String what, Step step) {
-        try {
+    private void run(String what, Step step) {
+        TimeLimit.call(what, timeoutSeconds, () -> {
             step.run();
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot " + what + ": " + e.getMessage(), e);
-        } catch (InterruptedException e) {
-            throw interrupted(e);
-        }
-    }
-
-    private static IllegalStateException interrupted(InterruptedException cause) {
-        Thread.currentThread().interrupt();
-        return new IllegalStateException("interrupted while waiting for the cluster", cause);
+            return true;
+        });
     }
 }

@@ -13,22 +13,28 @@ final class JUnitExtension implements BeforeAllCallback, BeforeEachCallback, Aft
 
     @Override
     public void beforeAll(ExtensionContext context) {
-        context.getStore(STARTED).put(EmbeddedCluster.class, cluster(context));
+        ClusterSettings settings = SharedClusters.settingsOf(annotation(context));
+        context.getStore(STARTED)
+                .put(context.getUniqueId(), SharedClusters.OF_JVM.hold(settings, context.getUniqueId()));
     }
 
     @Override
     public void beforeEach(ExtensionContext context) {
         EmbeddedCluster cluster = cluster(context);
-        if (SharedClusters.markUsed(cluster) && annotation(context).reset()) {
+        if (SharedClusters.OF_JVM.markUsed(cluster) && annotation(context).reset()) {
             cluster.reset();
         }
     }
 
     @Override
     public void afterAll(ExtensionContext context) {
-        EmbeddedCluster cluster = context.getStore(STARTED).get(EmbeddedCluster.class, EmbeddedCluster.class);
-        if (cluster != null) {
-            cluster.heal();
+        EmbeddedCluster cluster = context.getStore(STARTED).get(context.getUniqueId(), EmbeddedCluster.class);
+        try {
+            if (cluster != null) {
+                cluster.heal();
+            }
+        } finally {
+            SharedClusters.OF_JVM.release(context.getUniqueId());
         }
     }
 
@@ -44,7 +50,7 @@ final class JUnitExtension implements BeforeAllCallback, BeforeEachCallback, Aft
     }
 
     private static EmbeddedCluster cluster(ExtensionContext context) {
-        return SharedClusters.get(SharedClusters.settingsOf(annotation(context)));
+        return SharedClusters.OF_JVM.get(SharedClusters.settingsOf(annotation(context)));
     }
 
     private static EmbeddedAlthing annotation(ExtensionContext context) {

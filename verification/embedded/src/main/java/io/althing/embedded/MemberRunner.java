@@ -3,7 +3,8 @@ package io.althing.embedded;
 import java.io.IOException;
 
 /// Runs the members of an [EmbeddedCluster] as processes or as containers. Its caller knows which
-/// members are running or paused, and calls each method only in a state that allows it.
+/// members are running or paused, and calls each method only in a state that allows it. The caller
+/// also limits the time of each call.
 interface MemberRunner {
     /// Returns the host at which clients reach the members.
     String host();
@@ -13,11 +14,12 @@ interface MemberRunner {
 
     boolean isRunning(int member);
 
-    /// Sends SIGTERM, waits for the end, and returns the exit code.
-    int stop(int member) throws IOException, InterruptedException;
+    /// Sends a signal such as `TERM` or `KILL`, and does not wait for its effect. The member may have
+    /// ended meanwhile.
+    void signal(int member, String name) throws IOException, InterruptedException;
 
-    /// Sends SIGKILL, and waits for the end.
-    void kill(int member) throws IOException, InterruptedException;
+    /// Returns the exit code of a member that has ended.
+    int exitCode(int member);
 
     void pause(int member) throws IOException, InterruptedException;
 

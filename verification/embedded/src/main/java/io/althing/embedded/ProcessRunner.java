@@ -38,6 +38,7 @@ final class ProcessRunner implements MemberRunner {
             "ETCD_.*|ALTHING_(?!JAVA_HOME$|JVM_OPTIONS$).*|JAVA_TOOL_OPTIONS|JDK_JAVA_OPTIONS|_JAVA_OPTIONS";
 
     private static final String LOOPBACK = "127.0.0.1";
+    private static final int EXIT_NOTICE_SECONDS = 30;
 
     private final MemberLayout layout;
     private final List<InitSource> init;
@@ -97,20 +98,8 @@ final class ProcessRunner implements MemberRunner {
     }
 
     @Override
-    public int stop(int member) throws IOException, InterruptedException {
-        // Process.destroy would also close the pipe, and so kill the member.
-        signal(member, "TERM");
-        if (!processes.get(member).waitFor(EmbeddedCluster.TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-            kill(member);
-            throw new IOException(
-                    "it has not stopped within " + EmbeddedCluster.TIMEOUT_SECONDS + " s, and was killed");
-        }
+    public int exitCode(int member) {
         return processes.get(member).exitValue();
-    }
-
-    @Override
-    public void kill(int member) throws InterruptedException {
-        processes.get(member).destroyForcibly().waitFor();
     }
 
     @Override
@@ -123,9 +112,12 @@ final class ProcessRunner implements MemberRunner {
         signal(member, "CONT");
     }
 
-    private void signal(int member, String name) throws IOException, InterruptedException {
+    /// `Process.destroy` would also close the pipe, and so kill the member.
+    @Override
+    public void signal(int member, String name) throws IOException, InterruptedException {
         Process kill = new ProcessBuilder("sh", "-c", "kill -s " + name + " " + pids.get(member)).start();
-        if (kill.waitFor() != 0 && isRunning(member)) {
+        // The JVM notices the end of a process a moment after the system does.
+        if (kill.waitFor() != 0 && !processes.get(member).waitFor(EXIT_NOTICE_SECONDS, TimeUnit.SECONDS)) {
             throw new IOException("the signal " + name + " was not sent");
         }
     }

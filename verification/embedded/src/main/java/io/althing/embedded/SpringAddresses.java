@@ -21,7 +21,7 @@ final class SpringAddresses {
     /// Gives the addresses the highest precedence in an environment. It may be called again.
     static void addTo(ConfigurableEnvironment environment, ClusterSettings settings) {
         Map<String, Object> properties =
-                new HashMap<>(SharedClusters.get(settings).springProperties());
+                new HashMap<>(SharedClusters.OF_JVM.get(settings).springProperties());
         // A URL has precedence over a host, so the application would otherwise use its real Redis.
         for (String prefix : new String[] {"spring.redis.", "spring.data.redis."}) {
             if (environment.containsProperty(prefix + "url") && properties.containsKey(prefix + "host")) {

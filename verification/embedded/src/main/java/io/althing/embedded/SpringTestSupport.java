@@ -38,13 +38,19 @@ final class SpringTestSupport implements ContextCustomizerFactory, TestExecution
     @Override
     public void afterTestClass(TestContext context) {
         SpringAddresses.OF_CURRENT_TEST.remove();
+        SharedClusters.OF_JVM.release(context.getTestClass());
     }
 
     /// Each of the three steps above can be the one that starts the application, on a thread of its own.
     private static void begin(TestContext context) {
-        SpringAddresses.OF_CURRENT_TEST.set(SharedClusters.annotationOf(context.getTestClass())
+        ClusterSettings settings = SharedClusters.annotationOf(context.getTestClass())
                 .map(SharedClusters::settingsOf)
-                .orElse(null));
+                .orElse(null);
+        SpringAddresses.OF_CURRENT_TEST.set(settings);
+        if (settings != null) {
+            // A cached application context does not ask for its cluster again.
+            SharedClusters.OF_JVM.hold(settings, context.getTestClass());
+        }
     }
 
     @Override
