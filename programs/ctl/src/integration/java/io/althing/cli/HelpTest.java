@@ -34,17 +34,52 @@ class HelpTest {
                 .toList();
     }
 
+    private static List<String> found(String pattern, String text) {
+        return Pattern.compile(pattern)
+                .matcher(text)
+                .results()
+                .map(each -> each.group(1))
+                .toList();
+    }
+
+    private List<String> commandNames() {
+        return cliRunner.cli().commands().getSubcommands().values().stream()
+                .map(CommandLine::getCommandName)
+                .distinct()
+                .toList();
+    }
+
     @Test
-    void theOverviewNamesEveryCommandAndEachExplainsItself() {
-        Ran overview = cliRunner.run("help");
-        assertThat(overview.code()).isZero();
-        assertThat(cliRunner.run().out()).isEqualTo(overview.out());
-        List<String> words = listed(overview);
-        assertThat(words).hasSizeGreaterThan(25).contains("get", "txn", "elect", "doctor", "snapshot", "completion");
-        for (String word : words) {
+    void theFirstHelpFitsIntoSixtyLinesAndNamesEveryCommand() {
+        Ran first = cliRunner.run("help");
+
+        assertThat(first.code()).isZero();
+        assertThat(cliRunner.run().out()).isEqualTo(first.out());
+        assertThat(first.lines()).hasSizeLessThanOrEqualTo(60).allMatch(line -> line.length() <= 80);
+        assertThat(found("(?m)(?:^  also |^ +|, )([a-z-]+)", first.out())).containsAll(commandNames());
+    }
+
+    @Test
+    void eachCommandIsInOneTopicThatTheFirstHelpNames() {
+        String explained = "(?m)^  ([a-z][a-z-]*)  ";
+        List<String> topics = found("\\(help (\\w+)\\)", cliRunner.run("help").out());
+        List<String> reached = topics.stream()
+                .flatMap(topic -> found(explained, cliRunner.run("help", topic).out()).stream())
+                .toList();
+
+        assertThat(topics).as("add each new command to help.txt").doesNotContain("other");
+        assertThat(topics).doesNotContainAnyElementsOf(commandNames());
+        assertThat(reached).containsExactlyInAnyOrderElementsOf(commandNames());
+        assertThat(found(explained, cliRunner.run("help", "all").out())).isEqualTo(reached);
+    }
+
+    @Test
+    void eachCommandExplainsItself() {
+        for (String word : commandNames()) {
             Ran help = cliRunner.run(word, "--help");
             assertThat(help.code()).as(word).isZero();
             assertThat(help.out()).as(word).contains("Usage: althing ctl " + word);
+            assertThat(cliRunner.run("help", word).out()).isEqualTo(help.out());
             for (String below : listed(help)) {
                 assertThat(cliRunner.run(word, below, "--help").out())
                         .as(word + " " + below)
@@ -78,8 +113,9 @@ class HelpTest {
     }
 
     @Test
-    void commonOptionsAreListedOnlyInTheOverview() {
-        assertThat(cliRunner.run("help").out()).contains("--endpoints=HOST:PORT", "--cacert=FILE", "--escaped");
+    void commonOptionsAreListedOnlyInTheirTopic() {
+        assertThat(cliRunner.run("help").out()).contains("althing ctl help options");
+        assertThat(cliRunner.run("help", "options").out()).contains("--endpoints=HOST:PORT", "--cacert=FILE", "--escaped");
         for (CommandLine command : below(cliRunner.cli().commands())) {
             String name = command.getCommandSpec().qualifiedName();
             assertThat(cliRunner
@@ -112,7 +148,7 @@ class HelpTest {
 
     @Test
     void unknownCommandsAreRefused() {
-        for (String[] wrong : new String[][] {{"eat"}, {"member"}, {"member", "eat"}, {"snapshot", "eat"}, {"id"}}) {
+        for (String[] wrong : new String[][] {{"eat"}, {"member"}, {"member", "eat"}, {"snapshot", "eat"}, {"id"}, {"help", "eat"}}) {
             Ran ran = cliRunner.run(wrong);
             assertThat(ran.code()).as(String.join(" ", wrong)).isEqualTo(2);
             assertThat(ran.err())

@@ -90,17 +90,36 @@ public final class Cli {
             printError(arguments.get(at) + " must follow a command: only options that all commands have may precede it"
                     + advice(similarOptions(common, arguments.get(at)), "althing ctl"));
             code = CommandFailure.MISUSED;
+        } else if (at < arguments.size() && arguments.get(at).equals("help")) {
+            code = help(arguments.subList(at + 1, arguments.size()));
         } else if (at < arguments.size()) {
             CommandLine root = root(arguments.get(at));
             code = root.execute(optionOrder.commandFirst(root, arguments).toArray(String[]::new));
         } else if (isHelp(arguments) || arguments.contains(HELP)) {
-            terminal.out().print(Overview.of(all(), new CommandHelp(terminal).commonOptions()));
+            code = help(List.of());
         } else {
             printError("a command is missing after these options; see `althing ctl --help`");
             code = CommandFailure.MISUSED;
         }
         terminal.out().flush();
         return code;
+    }
+
+    /// Prints the first help, or the help of the topic or the command that these words name.
+    private int help(List<String> words) {
+        var overview = new Overview(all(), () -> new CommandHelp(terminal).commonOptions());
+        Optional<String> text = isHelp(words) ? Optional.of(overview.first()) : overview.of(words.getFirst());
+        text.ifPresent(terminal.out()::print);
+        if (text.isPresent()) {
+            return 0;
+        }
+        List<String> command = new ArrayList<>(words);
+        command.add(HELP);
+        if (all().stream().anyMatch(each -> each.name().equals(words.getFirst()))) {
+            return run(command);
+        }
+        printError("the help has no topic or command '" + words.getFirst() + "'; see `althing ctl --help`");
+        return CommandFailure.MISUSED;
     }
 
     /// Parses the command in `arguments` as [#run] does, but does not run it.

@@ -69,7 +69,7 @@ public final class CommandHelp {
             examples.forEach(each -> text.append("  ").append(each).append('\n'));
         }
         if (hasCommonOptions) {
-            text.append("\n`althing ctl --help` lists the common options, such as --endpoints and --output.\n");
+            text.append("\n`althing ctl help options` lists the common options, such as --endpoints.\n");
         }
         return text.toString();
     }

@@ -19,12 +19,9 @@ import io.althing.protocol.etcd.EtcdOptions;
 import io.althing.server.bootstrap.ForcedNewCluster;
 import io.althing.server.bootstrap.MembersFile;
 import io.althing.server.bootstrap.PluginSchemas;
-import io.althing.server.config.EtcdOnlyFlags;
 import io.althing.server.config.IdleSettings;
-import io.althing.server.config.ProtocolFlags;
 import io.althing.server.config.ServerConfig;
 import io.althing.server.config.ServerConfigParser;
-import io.althing.server.config.Setting;
 import io.althing.server.config.Settings;
 import io.althing.server.config.UsageException;
 import io.althing.server.telemetry.LogSetup;
@@ -38,7 +35,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.LogManager;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.bridge.SLF4JBridgeHandler;
 import org.slf4j.helpers.NOP_FallbackServiceProvider;
@@ -114,7 +110,7 @@ public final class Main {
 
     private static void serve(List<String> arguments) throws UsageException, MemberStartException {
         if (arguments.contains("--help") || arguments.contains("-h")) {
-            StandardStreams.out(serveHelp());
+            StandardStreams.out(ServeHelp.of(arguments));
             return;
         }
         if (arguments.contains("--version") || arguments.contains("-version")) {
@@ -317,32 +313,5 @@ public final class Main {
 
                 For https endpoints: --cacert FILE, --cert FILE --key FILE, --insecure-skip-tls-verify
                 """;
-    }
-
-    private static void appendFlag(StringBuilder text, String flag, String defaultValue, String description) {
-        text.append(String.format("  --%-34s %s%n", flag, description));
-        if (!defaultValue.isEmpty()) {
-            text.append(String.format("    %-34s default: %s%n", "", defaultValue));
-        }
-    }
-
-    private static String serveHelp() {
-        StringBuilder text = new StringBuilder("althing serve: flags, each also ETCD_<NAME> or ALTHING_<NAME>\n\n");
-        for (Setting setting : Setting.values()) {
-            appendFlag(text, setting.flag, setting.defaultValue, setting.help);
-        }
-        for (ProtocolFlags.Flag flag : ProtocolFlags.all()) {
-            appendFlag(
-                    text,
-                    flag.name(),
-                    flag.setting().defaultValue(),
-                    flag.setting().description());
-        }
-        text.append("\nAccepted for etcd, without effect here:\n  ");
-        text.append(EtcdOnlyFlags.all().stream()
-                .filter(flag -> flag.refusal().isEmpty())
-                .map(EtcdOnlyFlags.Flag::name)
-                .collect(Collectors.joining(", ")));
-        return text.append("\nWith or without the prefix experimental-.\n").toString();
     }
 }

@@ -183,27 +183,29 @@ public final class LauncherCommands {
                     + LocalMember.COUNT_MAX + ".");
         }
         if (wanted.orElse(recorded) != recorded) {
-            throw LauncherException.failed(("%s holds a cluster with %s member(s), not %s; use --members %2$s,"
+            throw LauncherException.failed(("%s holds a cluster with %s, not %s; use --members %s,"
                             + " another --data, or '%s down --erase' first.")
-                    .formatted(folder, recorded, wanted.orElseThrow(), launcher.name()));
+                    .formatted(folder, members(recorded), wanted.orElseThrow(), recorded, launcher.name()));
         }
         return recorded;
     }
 
     private void announce(ClusterFolder folder, boolean needsLogin) throws IOException {
-        out.println("Althing is up: " + folder.members().size() + " member(s), data in " + folder);
+        out.println("Althing is up: " + members(folder.members().size()) + ", data in " + folder);
         folder.clientSettings().forEach(out::println);
         LocalShards.describe(folder, launcher).forEach(out::println);
         if (needsLogin) {
             out.println("Authentication is on: clients must log in, for example as root.");
         }
-        out.print("""
-                Try:
-                  export ETCDCTL_API=3 ETCDCTL_ENDPOINTS=%s%s
-                  etcdctl put greeting hello && etcdctl get greeting
-                  etcdctl watch --prefix '' --rev 1
-                  etcdctl endpoint status --write-out table
-                """.formatted(String.join(",", folder.endpoints()), needsLogin ? " ETCDCTL_USER=root:PASSWORD" : ""));
+        String ctl = "  " + launcher.name() + " ctl ";
+        String user = needsLogin ? " --user root" : "";
+        out.println("Try:");
+        List.of("put greeting hello", "get greeting", "doctor").forEach(each -> out.println(ctl + each + user));
+        out.println(ctl + "help");
+    }
+
+    private static String members(int count) {
+        return count + (count == 1 ? " member" : " members");
     }
 
     private void stopAfterSignal(ClusterSupervisor supervisor) {

@@ -88,7 +88,9 @@ class LauncherTest {
         Ended up = launcher("up", "--members", "3", "--detach", "--data", data.toString());
         assertThat(up.exitCode()).as(up.error()).isZero();
         assertThat(up.out())
-                .contains("127.0.0.1:2379,127.0.0.1:22379,127.0.0.1:32379", "Try:", "./althing down --data " + data);
+                .contains("127.0.0.1:2379,127.0.0.1:22379,127.0.0.1:32379", "Try:", "./althing down --data " + data)
+                .contains("./althing ctl put greeting hello")
+                .doesNotContain("etcdctl");
 
         Ended status = launcher("status", "--data", data.toString());
         assertThat(status.exitCode()).as(status.error()).isZero();

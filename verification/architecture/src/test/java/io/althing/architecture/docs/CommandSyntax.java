@@ -103,7 +103,7 @@ final class CommandSyntax {
 
     /// Whether the words ask for the help text, also for that of any command.
     private static boolean isHelp(List<String> words) {
-        return String.join(" ", words).matches("help|(1 )?--help");
+        return String.join(" ", words).matches("help( \\w+)?|(1 )?--help|--help \\w+");
     }
 
     private void parseCtl(List<String> words, boolean isPartial) {
