@@ -12,6 +12,7 @@ import io.althing.embedded.EmbeddedCluster;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URL;
+import java.net.URLConnection;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Jedis;
 
@@ -41,6 +42,9 @@ class ContainersTest {
             assertNotEquals(second, cluster.leader());
             cluster.resume(second);
             assertEquals(0, cluster.stop(second));
+            // This signal arrives before the container's first process has a handler for it.
+            cluster.restart(second);
+            cluster.stop(second);
             cluster.heal();
             try (Jedis redis = redis(cluster, first)) {
                 assertEquals("1", redis.get("order"));
@@ -60,7 +64,9 @@ class ContainersTest {
 
     private static String configuration(EmbeddedCluster cluster) throws IOException {
         String path = "/nacos/v1/cs/configs?dataId=shop.properties&group=DEFAULT_GROUP";
-        try (InputStream text = new URL("http", cluster.host(), cluster.protocolPort(0, "nacos"), path).openStream()) {
+        URLConnection request = new URL("http", cluster.host(), cluster.protocolPort(0, "nacos"), path).openConnection();
+        request.setReadTimeout(60_000);
+        try (InputStream text = request.getInputStream()) {
             return new String(text.readAllBytes(), UTF_8).strip();
         }
     }

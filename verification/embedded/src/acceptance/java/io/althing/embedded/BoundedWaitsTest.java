@@ -3,14 +3,13 @@ package io.althing.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.althing.testkit.process.Polling;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,11 +28,9 @@ class BoundedWaitsTest {
         var layout = new MemberLayout(ClusterSettings.defaults().flags("--protocols=redis"));
         var runner = new ProcessRunner(layout, List.of(), launcher);
         runner.start(0);
-        while (!runner.log(0).contains("ready")) {
-            assertThat(runner.isRunning(0)).as(runner.log(0)).isTrue();
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
-        }
-        return new EmbeddedCluster(layout, runner, timeoutSeconds);
+        var cluster = new EmbeddedCluster(layout, runner, timeoutSeconds);
+        Polling.await("the script is ready", () -> cluster.log(0).contains("ready"));
+        return cluster;
     }
 
     /// The first process of a container loses each signal that comes before it has a handler.

@@ -18,6 +18,7 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,7 +59,7 @@ class SampleProjectsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"boot-2.7, stream, 8", "boot-3.5, template, 17", "boot-4, template, 17"})
+    @CsvSource({"boot-2.7, stream, 8", "boot-3.5, template, 17", "boot-3.5-stream, stream, 17", "boot-4, template, 17"})
     void aShopOnSpringBootWorksBeforeAndAfterTheLeaderIsKilled(String pom, String messages, int java)
             throws IOException {
         Path project = project(pom, "shop", messages);
@@ -69,6 +70,15 @@ class SampleProjectsTest {
                 Files.writeString(source, Files.readString(source).replace("org.apache.seata", "io.seata"));
             }
         }
+        runWithProcesses(project, java);
+    }
+
+    @Test
+    void theStartersOfApolloConsulAndZooKeeperFindTheCluster() throws IOException {
+        runWithProcesses(project("other-starters", "registries"), 17);
+    }
+
+    private static void runWithProcesses(Path project, int java) throws IOException {
         ChildProgram maven = maven(List.of(), project, java);
         if (!hasServer) {
             EmbeddedServer.main(new String[] {
