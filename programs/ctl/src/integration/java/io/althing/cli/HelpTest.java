@@ -115,7 +115,8 @@ class HelpTest {
     @Test
     void commonOptionsAreListedOnlyInTheirTopic() {
         assertThat(cliRunner.run("help").out()).contains("althing ctl help options");
-        assertThat(cliRunner.run("help", "options").out()).contains("--endpoints=HOST:PORT", "--cacert=FILE", "--escaped");
+        assertThat(cliRunner.run("help", "options").out())
+                .contains("--endpoints=HOST:PORT", "--cacert=FILE", "--escaped");
         for (CommandLine command : below(cliRunner.cli().commands())) {
             String name = command.getCommandSpec().qualifiedName();
             assertThat(cliRunner
@@ -148,7 +149,8 @@ class HelpTest {
 
     @Test
     void unknownCommandsAreRefused() {
-        for (String[] wrong : new String[][] {{"eat"}, {"member"}, {"member", "eat"}, {"snapshot", "eat"}, {"id"}, {"help", "eat"}}) {
+        for (String[] wrong :
+                new String[][] {{"eat"}, {"member"}, {"member", "eat"}, {"snapshot", "eat"}, {"id"}, {"help", "eat"}}) {
             Ran ran = cliRunner.run(wrong);
             assertThat(ran.code()).as(String.join(" ", wrong)).isEqualTo(2);
             assertThat(ran.err())

@@ -96,7 +96,8 @@ final class Overview {
                 out.append("\n" + topic.title + ":\n");
                 topic.commands().stream()
                         .map(commands::get)
-                        .forEach(each -> row(out, each.name(), each.description().getFirst()));
+                        .forEach(
+                                each -> row(out, each.name(), each.description().getFirst()));
             }
         }
         if (isAll || name.equals("options")) {

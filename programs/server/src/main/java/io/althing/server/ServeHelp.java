@@ -1,5 +1,7 @@
 package io.althing.server;
 
+import io.althing.platform.ProtocolModule;
+import io.althing.platform.ProtocolModules;
 import io.althing.server.config.EtcdOnlyFlags;
 import io.althing.server.config.ProtocolFlags;
 import io.althing.server.config.Setting;
@@ -61,9 +63,13 @@ final class ServeHelp {
         ADDRESSES(
                 "protocols, ports, proxies and browsers",
                 ".*listen.*|.*advertise.*|published-at|protocol.*|trusted-proxy|cors|host-whitelist|enable-grpc-.*"),
-        ACCESS("passwords, tokens and the audit log", "root-.*|auth-.*|bcrypt-cost|audit-.*|team-.*"),
+        ACCESS(
+                "passwords, tokens, single sign-on and the audit log",
+                "root-.*|oidc-.*|auth-.*|bcrypt-cost|audit-.*|team-.*"),
         BACKUP("backups, and a standby at a second site", "backup-.*|standby-.*|allow-plaintext"),
-        TLS("certificates for clients and members", "(client|peer|tls|cipher|self-signed)-.*|auto-tls|.*(cert|key|ca)-file"),
+        TLS(
+                "certificates for clients and members",
+                "(client|peer|tls|cipher|self-signed)-.*|auto-tls|.*(cert|key|ca)-file"),
         LIMITS("quotas, sizes, and how much history is kept", ".*quota.*|max-.*|auto-compaction-.*"),
         LOGS("logs, metrics and traces", "log-.*|metrics|.*tracing.*|warning-.*"),
         RECOVERY(
@@ -104,9 +110,11 @@ final class ServeHelp {
             add(Topic.of(setting.flag).word(), setting.flag, setting.defaultValue, setting.help);
         }
         for (ProtocolFlags.Flag flag : ProtocolFlags.all()) {
-            String module = flag.module().name();
-            String topic = flag.module().isBuiltIn() && !Setting.isOfEtcd(flag.name()) ? Topic.FEATURES.word() : module;
-            add(topic, flag.name(), flag.setting().defaultValue(), flag.setting().description());
+            add(
+                    topicOf(flag),
+                    flag.name(),
+                    flag.setting().defaultValue(),
+                    flag.setting().description());
         }
         String ignored = EtcdOnlyFlags.all().stream()
                 .filter(flag -> flag.refusal().isEmpty())
@@ -135,6 +143,18 @@ final class ServeHelp {
                     + String.join(", ", help.texts.keySet()) + " or " + ALL);
         }
         return help.text(topic).toString();
+    }
+
+    /// The native API has the flags of all features. Some of these belong to the topic of a protocol.
+    private static String topicOf(ProtocolFlags.Flag flag) {
+        if (!flag.module().isBuiltIn() || Setting.isOfEtcd(flag.name())) {
+            return flag.module().name();
+        }
+        return ProtocolModules.installed().stream()
+                .map(ProtocolModule::name)
+                .filter(protocol -> flag.name().startsWith(protocol + "-"))
+                .findFirst()
+                .orElse((Topic.of(flag.name()) == Topic.ACCESS ? Topic.ACCESS : Topic.FEATURES).word());
     }
 
     private String first() {

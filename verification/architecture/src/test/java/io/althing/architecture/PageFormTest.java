@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PageFormTest {
     private static final Path ROOT = Path.of("../..");
     private static final int README_LINES_MAX = 115;
+    private static final int README_WORDS_MAX = 750;
     private static final String CHINESE = ".zh.md";
     private static final String CODE = "(?ms)^```.*?^```$";
 
@@ -83,6 +84,9 @@ class PageFormTest {
     @ValueSource(strings = {"README.md", "README.zh.md"})
     void theReadmeIsShort(String readme) throws IOException {
         assertThat(Files.readAllLines(ROOT.resolve(readme))).hasSizeLessThanOrEqualTo(README_LINES_MAX);
+        // This also counts code, and the marks of tables and lists.
+        assertThat(matches(Files.readString(ROOT.resolve(readme)), "\\S+").size())
+                .isLessThanOrEqualTo(README_WORDS_MAX);
     }
 
     @ParameterizedTest

@@ -41,7 +41,8 @@ final class SpringProperties {
                 set(list, "seata.registry.nacos.server-addr", "seata.config.nacos.server-addr");
                 break;
             case "apollo":
-                set("http://" + cluster.addresses(port, ",http://"), "apollo.meta");
+                // An application's own config service would have precedence over our meta server.
+                set("http://" + cluster.addresses(port, ",http://"), "apollo.meta", "apollo.config-service");
                 break;
             case "seata":
                 set(cluster.addresses(port, ";"), SEATA_CLUSTERS + "default");

@@ -200,7 +200,7 @@ public final class LauncherCommands {
         String ctl = "  " + launcher.name() + " ctl ";
         String user = needsLogin ? " --user root" : "";
         out.println("Try:");
-        List.of("put greeting hello", "get greeting", "doctor").forEach(each -> out.println(ctl + each + user));
+        List.of("put greeting hello", "get greeting", "protocols").forEach(each -> out.println(ctl + each + user));
         out.println(ctl + "help");
     }
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Executes the commands of docs/start/try-failures.md.
+/// Executes the commands of the README and of docs/start/try-failures.md.
 @ExtendWith(LauncherPorts.class)
 class TutorialTest {
     private static final Path PAGE = LauncherTest.CHECKOUT.resolve("docs/start/try-failures.md");
@@ -33,5 +33,13 @@ class TutorialTest {
         ForeignPrograms.find("curl");
         Files.createSymbolicLink(root.resolve("althing"), LauncherTest.CHECKOUT.resolve("althing"));
         assertThat(Tutorial.follow(PAGE, root, LauncherPorts.SHORT_LIVED)).isGreaterThan(15);
+    }
+
+    @Test
+    void theTranscriptOfTheReadmeIsReal() throws Exception {
+        ForeignPrograms.find("curl");
+        Files.createSymbolicLink(root.resolve("althing"), LauncherTest.CHECKOUT.resolve("althing"));
+        assertThat(Tutorial.follow(LauncherTest.CHECKOUT.resolve("README.md"), root, LauncherPorts.SHORT_LIVED))
+                .isGreaterThan(2);
     }
 }

@@ -111,6 +111,9 @@ class SampleProjectsTest {
                     // These two would pull images.
                     .environment("TESTCONTAINERS_RYUK_DISABLED", "true")
                     .environment("TESTCONTAINERS_CHECKS_DISABLE", "true")
+                    // At its first start, Docker 20.10 does not report the gateway of its bridge. On a machine that
+                    // is itself a container, Testcontainers then tries for two minutes to pull an image that finds it.
+                    .environment("TESTCONTAINERS_HOST_OVERRIDE", "localhost")
                     .run()
                     .orThrow();
 

@@ -127,6 +127,19 @@ class ComposeCommandTest {
                 .doesNotContain("share one store", "accepts any password");
     }
 
+    /// The README leaves out some keys of the new service.
+    @Test
+    void theReadmeShowsARealConversion() throws IOException {
+        String[] blocks = Files.readString(Path.of("../../README.md")).split("```yaml\n", -1);
+        convert(blocks[1].split("```", 2)[0], "--redis");
+
+        Map<?, ?> shown = (Map<?, ?>) ((Map<?, ?>) yaml(blocks[2].split("```", 2)[0])).get("services");
+        Map<?, ?> real = (Map<?, ?>) ((Map<?, ?>) yaml(converted())).get("services");
+        assertThat(shown.keySet()).isEqualTo(real.keySet());
+        shown.forEach((service, keys) -> ((Map<?, ?>) keys)
+                .forEach((key, value) -> assertThat(value).isEqualTo(((Map<?, ?>) real.get(service)).get(key))));
+    }
+
     @Test
     void theImageIsThatOfThisRelease() throws IOException {
         convert("services: {zk: {image: zookeeper}}");
