@@ -82,11 +82,23 @@ func dial(endpoint string, options Options) (*grpc.ClientConn, error) {
 	// Passthrough resolves the name for each new connection, and so finds a member that has a new address.
 	return grpc.NewClient("passthrough:///"+address.Host,
 		grpc.WithTransportCredentials(security),
+		grpc.WithUserAgent("althing-go"),
+		grpc.WithPerRPCCredentials(applicationHeader(options.Application)),
 		grpc.WithConnectParams(grpc.ConnectParams{Backoff: pauses, MinConnectTimeout: 10 * time.Second}),
 		// Pings detect a silent member. Members close connections that ping more often than every 5 s.
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 10 * time.Second, Timeout: 5 * time.Second}),
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(responseBytesMax)))
 }
+
+// applicationHeader names the application in every call, so that operators can see who uses what.
+type applicationHeader string
+
+func (name applicationHeader) GetRequestMetadata(context.Context, ...string) (map[string]string, error) {
+	// Members record at most 96 characters.
+	return map[string]string{"althing-application": url.PathEscape(fmt.Sprintf("%.96s", string(name)))}, nil
+}
+
+func (applicationHeader) RequireTransportSecurity() bool { return false }
 
 func (t *transport) failed(member int32, failure *Error) {
 	if !failure.temporary() {

@@ -93,7 +93,7 @@ class Stream(Generic[R]):
         connection = self.connection = Connection(token)
         connection.send(self._first())
         # A member without a leader gets no changes. This header lets it end the stream instead of staying silent.
-        headers = (("hasleader", "true"),) + ((("token", token),) if token else ())
+        headers = (("hasleader", "true"), *self._transport.headers(token))
         start: grpc.aio.StreamStreamMultiCallable[bytes, bytes] = channel.stream_stream(path_of(self._method))
         call = start(connection.requests(), metadata=headers)
         call.add_done_callback(lambda _: connection.end())

@@ -12,7 +12,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, TypedDict, TypeVar
-from urllib.parse import urlsplit
+from urllib.parse import quote, urlsplit
 
 import grpc
 import grpc.aio
@@ -40,6 +40,7 @@ _CHANNEL_OPTIONS = (
     ("grpc.initial_reconnect_backoff_ms", 100),
     ("grpc.max_reconnect_backoff_ms", 500),
     ("grpc.dns_min_time_between_resolutions_ms", 1_000),
+    ("grpc.primary_user_agent", "althing-python"),
     ("grpc.use_local_subchannel_pool", 1),
     ("grpc.max_receive_message_length", 64 << 20),
 )
@@ -298,7 +299,7 @@ class Transport:
                     member, channel = self.member()
                     send = channel.unary_unary(path_of(method), type(request).SerializeToString, response.FromString)
                     on_send(time.monotonic())
-                    call = send(request, timeout=limit, metadata=(("token", token),) if token else ())
+                    call = send(request, timeout=limit, metadata=self.headers(token))
                     in_flight = True
                     try:
                         with self.running(call):
@@ -324,6 +325,11 @@ class Transport:
             raise errors.UnknownOutcomeError(f"{method} may have taken effect: {error}", error.reason) from error
         raise error
 
+    def headers(self, token: str | None) -> tuple[tuple[str, str], ...]:
+        """Returns the metadata of a call. Operators see the application's name in the views of who uses what."""
+        application = ("althing-application", quote(self.application[:96], errors="replace"))
+        return (application, ("token", token)) if token else (application,)
+
     def send_blocking(self, method: str, request: Message) -> None:
         """Makes one attempt without the event loop, for the moment at which the loop shuts down. Logs a failure."""
         url = self._urls[self._preferred]
@@ -333,9 +339,8 @@ class Transport:
             else grpc.insecure_channel(url.netloc, _CHANNEL_OPTIONS)
         )
         send: grpc.UnaryUnaryMultiCallable[bytes, bytes] = channel.unary_unary(path_of(method))
-        headers = (("token", self._token),) if self._token else ()
         try:
-            send(request.SerializeToString(), timeout=ATTEMPT_SECONDS, metadata=headers)
+            send(request.SerializeToString(), timeout=ATTEMPT_SECONDS, metadata=self.headers(self._token))
         except grpc.RpcError as error:
             log.warning("%s has failed while the event loop shuts down: %s", method, error)
         finally:

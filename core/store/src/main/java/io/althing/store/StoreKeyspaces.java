@@ -15,6 +15,7 @@ import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.StateMachineModules;
 import io.althing.store.module.VersionCompactedException;
 import io.althing.store.watch.WatchHub;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -77,7 +78,7 @@ final class StoreKeyspaces {
 
     KeyspaceView view(int module, PublishedState now) {
         var versionReader = get(module).versionReader();
-        for (KeyspaceState state : now.modules()) {
+        for (KeyspaceState state : module == KeyspaceId.CLIENTS ? List.of(now.clients()) : now.modules()) {
             if (state.number() == module) {
                 return new PublishedKeyspaceView(
                         state,

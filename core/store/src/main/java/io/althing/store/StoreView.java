@@ -154,7 +154,7 @@ public interface StoreView {
 
     /// Returns a read-only view of the keyspace of a state machine module.
     ///
-    /// @param module the number of the module
+    /// @param module the number of the module, or [KeyspaceId#CLIENTS] for the keys of clients
     KeyspaceView keys(int module);
 
     /// Runs a query on the keyspace of a state machine module. If data that the query needs is

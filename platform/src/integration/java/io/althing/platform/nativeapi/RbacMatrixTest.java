@@ -7,6 +7,7 @@ import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 import io.althing.api.v1.AcquireRequest;
+import io.althing.api.v1.ActivityUseRequest;
 import io.althing.api.v1.ActorDefinition;
 import io.althing.api.v1.AddBranchRequest;
 import io.althing.api.v1.AdjustInstanceRequest;
@@ -517,6 +518,18 @@ class RbacMatrixTest {
         }
         rules.put("althing.v1.Limits/List", new Rule(Needs.ROOT, ListLimitsRequest.getDefaultInstance()));
         teamRules(rules);
+        for (String view : List.of("Load", "Space", "Map")) {
+            rules.put("althing.v1.Activity/" + view, new Rule(Needs.LOGIN, Empty.getDefaultInstance()));
+        }
+        // One name needs the permission to read or to write it, which WhoUsesWhatTest checks.
+        rules.put(
+                "althing.v1.Activity/Use",
+                new Rule(
+                        Needs.LOGIN,
+                        ActivityUseRequest.newBuilder()
+                                .setKind("key")
+                                .setIsPrefix(true)
+                                .build()));
         rules.put("althing.v1.Activity/Look", new Rule(Needs.ROOT, LookActivityRequest.getDefaultInstance()));
     }
 

@@ -4,6 +4,8 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.store.auth.Caller;
 import io.althing.store.data.Bytes;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -70,9 +72,20 @@ public final class ClientActivity {
     ///
     /// @param from identifies where the headers come from; see [#hasHeadersOf]
     public void sentHeaders(@Nullable Object from, @Nullable String applicationHeader, @Nullable String userAgent) {
-        applicationOfHeader = ClientId.printable(applicationHeader);
+        applicationOfHeader = ClientId.printable(decoded(applicationHeader));
         libraryOfHeader = ClientId.printable(userAgent);
         origin = from;
+    }
+
+    /// Headers have only ASCII, so other characters are percent-encoded.
+    private static @Nullable String decoded(@Nullable String header) {
+        try {
+            return header == null || header.indexOf('%') < 0
+                    ? header
+                    : URLDecoder.decode(header.replace("+", "%2B"), StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException _) {
+            return header;
+        }
     }
 
     /// Returns whether [#sentHeaders] was last called with this very object, so that a call need not

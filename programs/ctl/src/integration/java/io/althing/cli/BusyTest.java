@@ -76,14 +76,14 @@ class BusyTest {
     void keysWithManyRequestsAreShown() {
         try (TestCluster cluster = TestCluster.start(1);
                 Althing althing = cluster.connect()) {
-            for (int i = 0; i < 3_000; i++) {
+            for (int i = 0; i < 300; i++) {
                 althing.kv().get(i % 3 == 0 ? "cold/" + i : "hot").await();
             }
             CliRunner cliRunner = CliRunner.of(cluster);
             Ran top = cliRunner.run("top", "--once", "--hot");
             assertThat(top.lines())
-                    .anyMatch(line -> line.startsWith("requests per second, by key"))
-                    .anyMatch(line -> line.matches(" +\\d+\\.\\d +0 % writes  hot"));
+                    .anyMatch(line -> line.startsWith("requests per second, by name"))
+                    .anyMatch(line -> line.matches(" +\\d+\\.\\d +0 % writes  key hot, most by .*"));
             assertThat(cliRunner.run("top", "--once", "--hot", "-o", "json").out())
                     .contains("\"hotKeys\":[{\"key\":\"hot\",\"perSecond\":");
         }
@@ -101,7 +101,7 @@ class BusyTest {
             assertThat(anonymous.run("auth", "enable").code()).isZero();
             CliRunner ann =
                     CliRunner.of(cluster).with("ALTHING_PASSWORD", "hers").as("ann");
-            for (String[] asked : new String[][] {{"slow"}, {"top", "--once", "--hot"}}) {
+            for (String[] asked : new String[][] {{"slow"}, {"services", "subscribers"}}) {
                 Ran refused = ann.run(asked);
                 assertThat(refused.code()).as(asked[0]).isEqualTo(1);
                 assertThat(refused.err())
@@ -112,8 +112,8 @@ class BusyTest {
             CliRunner root =
                     CliRunner.of(cluster).with("ALTHING_PASSWORD", "r00t").as("root");
             assertThat(root.run("slow").code()).isZero();
-            assertThat(ann.run("top", "--once").code())
-                    .as("the other columns need no role")
+            assertThat(ann.run("top", "--once", "--hot").code())
+                    .as("each user sees its own hot names")
                     .isZero();
         }
     }

@@ -7,10 +7,16 @@ import io.althing.cli.diagnostics.ProtocolsCommand;
 import io.althing.cli.diagnostics.SlowCommand;
 import io.althing.cli.diagnostics.TopCommand;
 import io.althing.cli.diagnostics.check.CheckCommands;
+import io.althing.cli.usage.LoadCommand;
+import io.althing.cli.usage.MapCommand;
+import io.althing.cli.usage.SpaceCommand;
+import io.althing.cli.usage.UseCommand;
 import java.util.List;
 
 /// Lists the commands that inspect a cluster and its members, such as `doctor` and `top`.
 final class DiagnosticCommands {
+    private static final String INCOMPLETE = "Exit code: 3 if the clients of a member are missing from the view.";
+
     private DiagnosticCommands() {}
 
     static List<Subcommand> all() {
@@ -26,6 +32,22 @@ final class DiagnosticCommands {
                         "Show members, throughput, latency and queues live, until Ctrl-C.",
                         "Rates and latencies cover the time since the previous update."),
                 Subcommand.of(
+                        "load",
+                        () -> new LoadCommand(),
+                        "Show the hottest names, the busiest clients, slow requests and errors of all protocols.",
+                        INCOMPLETE),
+                Subcommand.of(
+                        "use",
+                        () -> new UseCommand(),
+                        "Show who reads, writes, follows or holds a key, service, configuration, topic or lock.",
+                        INCOMPLETE),
+                Subcommand.of(
+                        "map",
+                        () -> new MapCommand(),
+                        "Show which services, configuration, topics, locks and databases each application uses.",
+                        INCOMPLETE),
+                Subcommand.of("space", () -> new SpaceCommand(), "Show the bytes of each kind of key by prefix."),
+                Subcommand.of(
                         "protocols",
                         () -> new ProtocolsCommand(),
                         "Show each protocol with its addresses, connections, requests and errors, over all members.",
@@ -34,7 +56,7 @@ final class DiagnosticCommands {
                         "slow",
                         () -> new SlowCommand(),
                         "Show slow requests, the newest last: their key, their user, and how the time of a"
-                                + " write was spent. Each member keeps its latest 256 since it started."
+                                + " write was spent. Each member lists its latest 256 since it started."
                                 + " --warning-unary-request-duration defines slow."),
                 Subcommand.of(
                         "kubeconfig",

@@ -34,6 +34,7 @@ public final class AlthingOptions {
     private @Nullable Executor callbacks;
     private CallMeter meter = CallMeter.NONE;
     private SessionOptions session = SessionOptions.defaults();
+    private @Nullable String application;
     private boolean isLazy;
     private boolean isShortLived;
     private boolean isPlaintextLoginAllowed;
@@ -58,6 +59,7 @@ public final class AlthingOptions {
         copy.callbacks = callbacks;
         copy.meter = meter;
         copy.session = session;
+        copy.application = application;
         copy.isLazy = isLazy;
         copy.isShortLived = isShortLived;
         copy.isPlaintextLoginAllowed = isPlaintextLoginAllowed;
@@ -129,6 +131,13 @@ public final class AlthingOptions {
         return with(copy -> copy.session = other);
     }
 
+    /// Sets the name under which operators see this program in `ctl load`, `ctl use` and `ctl map`.
+    /// The default is the application of the [#session(SessionOptions)], and so the name of the jar
+    /// or main class.
+    public AlthingOptions application(String name) {
+        return with(copy -> copy.application = name);
+    }
+
     /// Delays connecting until the first request, so that the application can start while the
     /// cluster is down.
     public AlthingOptions lazily() {
@@ -172,7 +181,8 @@ public final class AlthingOptions {
                 answerBytesMax,
                 isShortLived,
                 callbacks == null ? Callbacks.shared() : callbacks,
-                meter);
+                meter,
+                application == null ? session.application() : application);
     }
 
     private static void checkSafeForPasswords(URI endpoint) {

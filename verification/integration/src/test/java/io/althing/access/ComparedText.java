@@ -36,6 +36,9 @@ final class ComparedText {
     /// The key of a lock contains the id of its lease.
     private static final Pattern ENCODED_KEY = Pattern.compile("(?<=\"key\":\")([A-Za-z0-9+/=]{4}){6,}(?=\")");
 
+    private static final Pattern USED_NAME = Pattern.compile(
+            "\"name\":\"((?:[A-Za-z0-9+/]{4})*+(?:[A-Za-z0-9+/]{3}=|[A-Za-z0-9+/]{2}==)?)\"(?!,\"source)");
+
     private static final Pattern NAME = Pattern.compile("(?i)^error -?\\d+|bank|shop|hidden[a-z]{3}");
 
     /// These lists are shuffled, or ordered by random ids.
@@ -100,6 +103,10 @@ final class ComparedText {
                     .sorted()
                     .collect(Collectors.joining());
         }
+        if (request.startsWith("Activity/") && reply.isOk()) {
+            // The rates, and so the order and the end of the lists, depend on time.
+            return teamsInView(text);
+        }
         if (request.startsWith("Changes/List") && reply.isOk()) {
             text = groupedByKind(text);
         }
@@ -155,6 +162,16 @@ final class ComparedText {
             }
         }
         return list.toString();
+    }
+
+    /// Returns which teams occur in the names and clients of a view of who uses what, and whether the
+    /// view has hidden clients.
+    private static String teamsInView(String text) {
+        String decoded = USED_NAME
+                .matcher(text)
+                .replaceAll(name ->
+                        Matcher.quoteReplacement(new String(Base64.getDecoder().decode(name.group(1)), ISO_8859_1)));
+        return Stream.of("bank", "shop", "isHidden").filter(decoded::contains).collect(Collectors.joining(" "));
     }
 
     /// Returns the part of a text around an index, for a report.

@@ -58,6 +58,13 @@ public record PublishedKeyspaceView(
     }
 
     @Override
+    public int valueBytes(Bytes key) {
+        budget.lookUp(key.length());
+        KeyEntry entry = this.<@Nullable KeyEntry>readIndex(() -> state.keys().get(key.array()));
+        return entry == null ? -1 : entry.valueBytes;
+    }
+
+    @Override
     public @Nullable KeyValue get(Bytes key) {
         budget.lookUp(key.length());
         KeyEntry entry = this.<@Nullable KeyEntry>readIndex(() -> state.keys().get(key.array()));

@@ -26,6 +26,12 @@ public interface KeyspaceView {
     @Nullable
     KeyValue get(Bytes key);
 
+    /// Returns the length of a key's value, or -1 if there is no such key. A view that the store has
+    /// published reads only the index for that.
+    default int valueBytes(Bytes key) {
+        return get(key) instanceof KeyValue pair ? pair.value().length() : -1;
+    }
+
     /// Returns the version of a key that was put at `modRevision`, or null if a compaction has
     /// deleted it. Only a published view supports this method. Code that applies commands must not
     /// see old versions, because members delete them at different times.

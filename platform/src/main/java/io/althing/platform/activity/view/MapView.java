@@ -12,6 +12,7 @@ import io.althing.platform.activity.ClientId;
 import io.althing.platform.activity.ClientSnapshot;
 import io.althing.platform.activity.NameKind;
 import io.althing.platform.activity.ReportedName;
+import io.althing.platform.activity.UseType;
 import io.althing.platform.grpc.ByteStrings;
 import io.althing.store.auth.User;
 import io.althing.store.data.Bytes;
@@ -84,9 +85,28 @@ final class MapView {
 
     private static Stream<NameUse> usesOf(ClientSnapshot client, ViewFilter filter) {
         ClientIdentity identity = ViewMessages.identity(client.id(), client.team());
+        Set<ReportedName> held = client.uses().stream()
+                .map(ClientSnapshot.Use::name)
+                .filter(name -> name.type() == UseType.HOLD)
+                .collect(Collectors.toSet());
         return shortened(client.uses().stream()
+                .filter(use -> held.isEmpty() || !isClaim(use.name(), held))
                 .filter(use -> filter.seesName(use.name()))
                 .map(use -> ViewMessages.use(use).setClient(identity).build()));
+    }
+
+    /// Returns whether a name is the key or node with which a client claims a lock, as in etcd's and
+    /// ZooKeeper's recipes. It differs for each session, and the map has the lock itself.
+    private static boolean isClaim(ReportedName name, Set<ReportedName> held) {
+        int parent = ReportedName.parentLength(name.name());
+        return parent > 0
+                && name.type() == UseType.WRITE
+                && name.name().array()[parent - 1] == '/'
+                && held.contains(new ReportedName(
+                        UseType.HOLD,
+                        name.kind(),
+                        Bytes.wrap(Arrays.copyOf(name.name().array(), parent - 1)),
+                        false));
     }
 
     /// Sums up the names by prefix, for each kind and type that has too many.

@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Adds up the bytes of one kind of key by prefix. It reads the rows, because the store keeps no
+/// Adds up the bytes of one kind of key by prefix. It reads the index, because the store keeps no
 /// sums by prefix. Every member has the same rows, so no other member is asked.
 final class SpaceView {
     @Limit(
@@ -36,11 +36,7 @@ final class SpaceView {
 
     private static final int USUAL_PREFIXES = 20;
 
-    /// Fewer rows are read if they would have more than this many bytes, judged by their average.
-    private static final long READ_BYTES_MAX = 256 << 20;
-
-    private static final int SAMPLES_MAX = 10_000;
-    private static final int SAMPLES_MIN = 200;
+    private static final int SAMPLES = 20_000;
     private static final int BATCH = 256;
 
     /// When there are this many sums, the smaller half is dropped.
@@ -117,9 +113,7 @@ final class SpaceView {
 
     private void measure(SpaceSource.Part part, KeyRange range, Bytes wanted, boolean hasNames) {
         int rows = read(keys -> keys.count(range));
-        long averageBytes = read(keys -> 1 + keys.liveBytes() / (1 + keys.count(KeyRange.prefix(Bytes.EMPTY))));
-        long affordable = Math.max(READ_BYTES_MAX / averageBytes, SAMPLES_MIN);
-        if (rows <= Math.min(ROWS_MAX, affordable)) {
+        if (rows <= ROWS_MAX) {
             // Each batch reads the latest state, because an older one can be compacted meanwhile.
             for (Bytes from = range.from(); from != null; ) {
                 var rest = new KeyRange(from, range.to());
@@ -132,13 +126,12 @@ final class SpaceView {
             return;
         }
         isSampled = true;
-        int samples = (int) Math.min(SAMPLES_MAX, affordable);
-        for (int i = 0; i < samples; i++) {
-            double position = (i + 0.5) / samples;
+        for (int i = 0; i < SAMPLES; i++) {
+            double position = (i + 0.5) / SAMPLES;
             read(keys -> keys.count(range) == 0
                             ? Optional.<NamedRow>empty()
                             : row(keys, keys.keyAt(range, (int) (position * keys.count(range))), part, wanted))
-                    .ifPresent(row -> add(row, (double) rows / samples, hasNames));
+                    .ifPresent(row -> add(row, (double) rows / SAMPLES, hasNames));
         }
     }
 
@@ -156,14 +149,10 @@ final class SpaceView {
                 listed.size() < BATCH ? null : listed.getLast().key());
     }
 
-    /// Loads one value at a time, because values can be large.
     private Optional<NamedRow> row(KeyspaceView keys, Bytes key, SpaceSource.Part part, Bytes wanted) {
         Bytes name = part.nameOf().apply(key);
-        return ReportedName.startsWith(name, wanted)
-                        && filter.mayRead(source.kind(), name)
-                        && keys.get(key) instanceof KeyValue pair
-                ? Optional.of(
-                        new NamedRow(name, (long) key.length() + pair.value().length()))
+        return ReportedName.startsWith(name, wanted) && filter.mayRead(source.kind(), name)
+                ? Optional.of(new NamedRow(name, (long) key.length() + keys.valueBytes(key)))
                 : Optional.empty();
     }
 

@@ -201,8 +201,11 @@ public final class CommonOptions extends ArgumentGroup {
 
     /// Connects to any of these members, whatever endpoints were given.
     public Althing connect(List<String> addresses, UnaryOperator<AlthingOptions> more) {
-        AlthingOptions options =
-                AlthingOptions.defaults().tls(tls()).timeout(timeout()).shortLived();
+        AlthingOptions options = AlthingOptions.defaults()
+                .tls(tls())
+                .timeout(timeout())
+                .shortLived()
+                .application("althing-ctl");
         if (!timeoutSeconds.isPresent()) {
             options = options.refusedTimeout(REFUSED);
         }

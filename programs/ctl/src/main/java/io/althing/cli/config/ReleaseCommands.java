@@ -3,6 +3,7 @@ package io.althing.cli.config;
 import io.althing.cli.command.Argument;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.terminal.Json;
+import io.althing.cli.usage.UseWarning;
 import io.althing.client.Althing;
 import io.althing.client.config.ConfigAdmin.Release;
 import io.althing.client.config.ConfigFile;
@@ -96,6 +97,7 @@ final class ReleaseCommands {
 
         @Override
         protected void execute(Althing althing) {
+            UseWarning.print(commonOptions, althing, "config", name().path());
             confirmation.ask("remove the configuration " + name());
             reportChange(
                     "removed",

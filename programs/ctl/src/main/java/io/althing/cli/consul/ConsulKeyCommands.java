@@ -8,6 +8,7 @@ import io.althing.cli.command.ConfirmOption;
 import io.althing.cli.command.Subcommand;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
+import io.althing.cli.usage.UseWarning;
 import io.althing.client.Althing;
 import io.althing.client.admin.ConsulKey;
 import io.althing.client.admin.ConsulKeys;
@@ -129,6 +130,7 @@ public final class ConsulKeyCommands {
         protected void execute(Althing althing) {
             ConsulKeys keys = althing.consulKeys();
             String name = "'" + EscapedText.cell(key.get()) + "'";
+            UseWarning.print(commonOptions, althing, "consul-key", Bytes.of(key.get()), isPrefix.get());
             if (!isPrefix.get()) {
                 requireKey(keys);
                 commonOptions.print(

@@ -1,13 +1,19 @@
 package io.althing.cli.diagnostics;
 
+import io.althing.api.v1.ActivityGrpc;
+import io.althing.api.v1.ActivityLoadRequest;
+import io.althing.api.v1.ActivityLoadResponse;
+import io.althing.api.v1.NameLoad;
 import io.althing.cli.command.Argument;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CtlCommand;
 import io.althing.cli.terminal.ByteSize;
-import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
 import io.althing.cli.terminal.ShutdownHooks;
 import io.althing.cli.terminal.TextTable;
+import io.althing.cli.usage.ViewText;
+import io.althing.client.Althing;
+import io.althing.client.AlthingOptions;
 import io.althing.client.admin.ClusterMember;
 import io.althing.client.admin.MemberStatus;
 import java.io.ByteArrayOutputStream;
@@ -36,7 +42,7 @@ public final class TopCommand extends CtlCommand {
     private final Argument<Integer> intervalSeconds =
             option("--interval", "SECONDS", "time between two updates; 1 by default", 1);
     private final Argument<Boolean> isHotShown =
-            flag("--hot", "also show the keys with the most requests; needs the role root");
+            flag("--hot", "also show the names with the most requests, of all protocols");
     private final Argument<Boolean> isPrefixShown = flag(
             "--hot-prefixes", "also count writes by the first part of their keys; as expensive as a watch of all keys");
     private final Map<String, MetricsSample> before = new HashMap<>();
@@ -74,9 +80,7 @@ public final class TopCommand extends CtlCommand {
             sample(memberHttpClient);
             CountDownLatch never = new CountDownLatch(1);
             while (!never.await(intervalSeconds.get(), TimeUnit.SECONDS)) {
-                List<ActivityReport.HotKeyRate> hot = isHotShown.get()
-                        ? ActivityReport.hottest(ActivityReport.all(commonOptions), HOT_SHOWN)
-                        : List.of();
+                ActivityLoadResponse hot = isHotShown.get() ? load() : ActivityLoadResponse.getDefaultInstance();
                 show(sample(memberHttpClient), hot, prefixes.take(HOT_SHOWN), isScreen);
                 if (isOnce.get() || commonOptions.terminal().out().checkError()) {
                     return 0;
@@ -84,6 +88,17 @@ public final class TopCommand extends CtlCommand {
             }
         }
         return 0;
+    }
+
+    private ActivityLoadResponse load() {
+        try (Althing althing = commonOptions.connect(AlthingOptions::lazily)) {
+            var request = ActivityLoadRequest.newBuilder().setLimit(HOT_SHOWN).build();
+            return althing.call(ActivityGrpc.getLoadMethod(), request).await();
+        }
+    }
+
+    private static long writesPercent(NameLoad name) {
+        return Math.round(100.0 * name.getWrites() / Math.max(name.getReads() + name.getWrites(), 1));
     }
 
     /// Reads the state of all members, and returns the changes since the last time.
@@ -103,8 +118,7 @@ public final class TopCommand extends CtlCommand {
                 .toList();
     }
 
-    private void show(
-            List<Row> rows, List<ActivityReport.HotKeyRate> hot, Map<String, Long> prefixes, boolean isScreen) {
+    private void show(List<Row> rows, ActivityLoadResponse hot, Map<String, Long> prefixes, boolean isScreen) {
         if (commonOptions.isStructured()) {
             commonOptions.print(json(rows, hot, prefixes));
             return;
@@ -118,13 +132,19 @@ public final class TopCommand extends CtlCommand {
         if (isHotShown.get()) {
             out.println();
             out.println(
-                    hot.isEmpty() ? "no key has many requests" : "requests per second, by key, of the last minute:");
-            hot.forEach(each -> out.printf(
-                    Locale.ROOT,
-                    "%10.1f  %3d %% writes  %s%n",
-                    each.perSecond(),
-                    each.writesPercent(),
-                    EscapedText.cell(each.key())));
+                    hot.getNamesCount() == 0
+                            ? "no name has requests"
+                            : "requests per second, by name, of the last minute:");
+            hot.getNamesList()
+                    .forEach(each -> out.printf(
+                            Locale.ROOT,
+                            "%10.1f  %3d %% writes  %s %s, most by %s%n",
+                            each.getPerSecond(),
+                            writesPercent(each),
+                            each.getName().getKind(),
+                            ViewText.name(each.getName()),
+                            ViewText.client(each.getBusiest())));
+            ViewText.gaps(hot.getCoverage()).forEach(out::println);
         }
         if (isPrefixShown.get()) {
             out.println();
@@ -151,13 +171,8 @@ public final class TopCommand extends CtlCommand {
                 .mapToLong(MemberStatus::revision)
                 .max()
                 .orElse(0);
-        double writes = rows.stream()
-                .filter(row -> row.memberReport().name().equals(leader))
-                .mapToDouble(TopCommand::writes)
-                .sum();
-        double reads = rows.stream()
-                .mapToDouble(row -> row.perSecond("etcd_mvcc_range_total"))
-                .sum();
+        double writes = rows.stream().mapToDouble(TopCommand::writes).sum();
+        double reads = rows.stream().mapToDouble(TopCommand::reads).sum();
         return String.format(
                 Locale.ROOT,
                 "%s  leader %s  revision %d  %.0f writes/s  %.0f reads/s",
@@ -168,12 +183,30 @@ public final class TopCommand extends CtlCommand {
                 reads);
     }
 
-    /// Returns a member's writes per second. Every member applies all writes, so this is also the
-    /// rate of the whole cluster.
+    /// Returns the writes per second that a member receives from the clients of all protocols.
     private static double writes(Row row) {
-        return row.perSecond("etcd_mvcc_put_total")
-                + row.perSecond("etcd_mvcc_delete_total")
-                + row.perSecond("etcd_mvcc_txn_total");
+        if (countsAllProtocols(row)) {
+            return row.perSecond("althing_protocol_writes_total");
+        }
+        // Every member of an older version counts all writes that it applies, so only one may be added.
+        boolean isLeader =
+                row.memberReport().status().filter(MemberStatus::isLeader).isPresent();
+        return isLeader
+                ? row.perSecond("etcd_mvcc_put_total")
+                        + row.perSecond("etcd_mvcc_delete_total")
+                        + row.perSecond("etcd_mvcc_txn_total")
+                : 0;
+    }
+
+    private static double reads(Row row) {
+        return row.perSecond(countsAllProtocols(row) ? "althing_protocol_reads_total" : "etcd_mvcc_range_total");
+    }
+
+    private static boolean countsAllProtocols(Row row) {
+        return !row.memberReport()
+                .metrics()
+                .with("althing_protocol_reads_total", "")
+                .isEmpty();
     }
 
     private static void table(PrintStream out, List<Row> rows) {
@@ -207,7 +240,7 @@ public final class TopCommand extends CtlCommand {
                     String.valueOf(status.raftAppliedIndex()),
                     String.valueOf((long) memberReport.metrics().sum("althing_apply_lag_entries")),
                     String.format(Locale.ROOT, "%.0f", writes(row)),
-                    String.format(Locale.ROOT, "%.0f", row.perSecond("etcd_mvcc_range_total")),
+                    String.format(Locale.ROOT, "%.0f", reads(row)),
                     row.latency("althing_write_stage_seconds", "stage=\"commit\""),
                     row.latency("etcd_disk_wal_fsync_duration_seconds", ""),
                     String.valueOf((long) memberReport.metrics().sum("althing_queue_length")),
@@ -224,7 +257,7 @@ public final class TopCommand extends CtlCommand {
         return status.isLeader() ? "leader" : status.isLearner() ? "learner" : "follower";
     }
 
-    private static Json json(List<Row> rows, List<ActivityReport.HotKeyRate> hot, Map<String, Long> prefixes) {
+    private static Json json(List<Row> rows, ActivityLoadResponse hot, Map<String, Long> prefixes) {
         List<Json> members = new ArrayList<>();
         for (Row row : rows) {
             MemberReport memberReport = row.memberReport();
@@ -239,16 +272,19 @@ public final class TopCommand extends CtlCommand {
                                 out.with("appliedIndex", status.raftAppliedIndex());
                                 out.with("dbSizeInUse", status.dbBytesInUse());
                                 out.with("writesPerSecond", writes(row));
-                                out.with("readsPerSecond", row.perSecond("etcd_mvcc_range_total"));
+                                out.with("readsPerSecond", reads(row));
                                 out.with("queues", queues(row));
                             },
                             () -> out.with("error", memberReport.failure()));
             members.add(out);
         }
-        var keys = hot.stream()
-                .map(each -> Json.of("key", each.key())
-                        .with("perSecond", each.perSecond())
-                        .with("writesPercent", each.writesPercent()))
+        var keys = hot.getNamesList().stream()
+                .map(each -> Json.of("key", ViewText.bytes(each.getName()))
+                        .with("perSecond", each.getPerSecond())
+                        .with("writesPercent", writesPercent(each))
+                        .with("kind", each.getName().getKind())
+                        .with("prefix", each.getName().getIsPrefix())
+                        .with("protocol", each.getProtocol()))
                 .toList();
         Json hotPrefixes = new Json();
         prefixes.forEach(hotPrefixes::with);

@@ -5,6 +5,7 @@ import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CtlCommand;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
+import io.althing.cli.usage.UseWarning;
 import io.althing.client.Althing;
 import io.althing.client.kv.Delete;
 import io.althing.client.kv.Keys;
@@ -22,6 +23,7 @@ public final class DelCommand extends CtlCommand {
         Keys keys =
                 isPrefix.get() ? Keys.prefix(commonOptions.bytes(key.get())) : Keys.one(commonOptions.key(key.get()));
         try (Althing althing = commonOptions.connect()) {
+            UseWarning.print(commonOptions, althing, "key", commonOptions.bytes(key.get()), isPrefix.get());
             if (isPrefix.get() && !isSure.get()) {
                 confirm(althing.kv().count(keys).await());
             }

@@ -11,6 +11,7 @@ import io.althing.cli.command.Subcommand;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.InstantFormat;
 import io.althing.cli.terminal.Json;
+import io.althing.cli.usage.UseWarning;
 import io.althing.client.Althing;
 import io.althing.client.messaging.GroupSettings;
 import io.althing.client.messaging.MessagingAdmin.GroupState;
@@ -88,6 +89,7 @@ public final class GroupCommands {
 
         @Override
         protected void execute(Althing althing) {
+            UseWarning.print(commonOptions, althing, "group", name.get());
             confirmation.ask("delete the consumer group " + EscapedText.cell(name.get())
                     + " with its position in each topic, and stop its consumers");
             long revision = althing.messagingAdmin().deleteGroup(name.get()).await();

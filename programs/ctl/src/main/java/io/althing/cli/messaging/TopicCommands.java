@@ -12,6 +12,7 @@ import io.althing.cli.terminal.ByteSize;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.InstantFormat;
 import io.althing.cli.terminal.Json;
+import io.althing.cli.usage.UseWarning;
 import io.althing.client.Althing;
 import io.althing.client.kv.Bytes;
 import io.althing.client.messaging.DeliveryFailure;
@@ -146,6 +147,7 @@ public final class TopicCommands {
 
         @Override
         protected void execute(Althing althing) {
+            UseWarning.print(commonOptions, althing, "topic", name.get());
             confirmation.ask("delete the topic " + EscapedText.cell(name.get()) + " with all its messages");
             long revision = althing.messagingAdmin().deleteTopic(name.get()).await();
             commonOptions.print("topic " + EscapedText.cell(name.get()) + " is deleted", "revision", revision);

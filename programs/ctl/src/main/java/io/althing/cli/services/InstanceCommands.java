@@ -5,6 +5,7 @@ import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
+import io.althing.cli.usage.UseWarning;
 import io.althing.client.Althing;
 import io.althing.client.discovery.ServiceAdmin.Drained;
 import io.althing.client.discovery.ServiceInstance;
@@ -105,6 +106,7 @@ final class InstanceCommands {
         @Override
         void execute(Althing althing, ServiceInstance instance) {
             String name = EscapedText.cell(instance.id()) + " of " + EscapedText.cell(instance.service());
+            UseWarning.print(commonOptions, althing, "service", instance.service());
             confirmation.ask("remove the instance " + name + ", which is " + Json.word(instance.state()));
             althing.serviceAdmin().deregister(instance).await();
             report("removed " + name, instance, "removed", true);

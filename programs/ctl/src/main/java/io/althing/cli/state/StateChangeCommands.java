@@ -2,6 +2,7 @@ package io.althing.cli.state;
 
 import io.althing.cli.command.Argument;
 import io.althing.cli.command.CommandFailure;
+import io.althing.cli.usage.UseWarning;
 import io.althing.client.Althing;
 import io.althing.client.stack.StackAdmin;
 import io.althing.client.stack.StackSummary;
@@ -132,6 +133,7 @@ final class StateChangeCommands {
                     .state()
                     .map(StackSummary.Version::resources)
                     .orElse(0);
+            UseWarning.print(commonOptions, althing, "stack", name.get());
             confirm("delete the state of " + name + " with its history, and forget its " + resources + " resources");
             althing.stackAdmin().delete(name.get()).await();
             commonOptions.print("the state of " + name + " is deleted", "name", name.get());

@@ -4,6 +4,7 @@ import io.althing.cli.command.Argument;
 import io.althing.cli.command.ArgumentGroup;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
+import io.althing.cli.usage.UseWarning;
 import io.althing.client.Althing;
 import io.althing.client.admin.Znode;
 import io.althing.client.admin.Znodes;
@@ -73,6 +74,7 @@ final class ZnodeWriteCommands {
 
         @Override
         protected void execute(Althing althing) {
+            UseWarning.print(commonOptions, althing, "znode", path.get());
             althing.znodes()
                     .delete(List.of(path.get()), versionOption.version.get())
                     .await();
@@ -92,6 +94,10 @@ final class ZnodeWriteCommands {
             Znode top = althing.znodes().get(path.get()).await();
             List<String> found = new ArrayList<>();
             addChildrenFirst(althing, top, found);
+            UseWarning.print(commonOptions, althing, "znode", path.get());
+            if (found.size() > 1) {
+                UseWarning.print(commonOptions, althing, "znode", Bytes.of(path.get() + "/"), true);
+            }
             confirmation.ask("delete " + path + " with " + (found.size() - 1) + " nodes below it");
             for (int i = 0; i < found.size(); i += BATCH) {
                 List<String> batch = found.subList(i, Math.min(i + BATCH, found.size()));

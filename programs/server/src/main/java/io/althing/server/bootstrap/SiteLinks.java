@@ -123,7 +123,8 @@ public final class SiteLinks implements AutoCloseable {
                 RESPONSE_BYTES_MAX,
                 false,
                 Runnable::run,
-                CallMeter.NONE));
+                CallMeter.NONE,
+                "althing-standby"));
         closers.push(rpc::close);
         return new RemotePrimary(request -> rpc.read(
                         StandbysGrpc.getExchangeMethod(),

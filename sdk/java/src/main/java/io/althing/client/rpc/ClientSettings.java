@@ -1,7 +1,10 @@
 package io.althing.client.rpc;
 
 import io.grpc.ChannelCredentials;
+import io.grpc.Metadata;
 import java.net.URI;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -22,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// @param isShortLived see [io.althing.client.AlthingOptions#shortLived]
 /// @param callbacks executor for listeners and stages of futures
 /// @param meter receives a measurement of each request
+/// @param application the name under which operators see this program
 public record ClientSettings(
         List<URI> endpoints,
         @Nullable Login user,
@@ -33,10 +37,29 @@ public record ClientSettings(
         int answerBytesMax,
         boolean isShortLived,
         Executor callbacks,
-        CallMeter meter) {
+        CallMeter meter,
+        String application) {
+    /// Members record no more.
+    private static final int APPLICATION_LENGTH_MAX = 96;
 
     public ClientSettings {
         endpoints = List.copyOf(endpoints);
+    }
+
+    /// Returns the header that names the application, in percent-encoding.
+    Metadata applicationHeader() {
+        String name = application.substring(0, Math.min(application.length(), APPLICATION_LENGTH_MAX));
+        var headers = new Metadata();
+        headers.put(
+                Metadata.Key.of("althing-application", Metadata.ASCII_STRING_MARSHALLER),
+                URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20"));
+        return headers;
+    }
+
+    /// Returns the name and the version of this library, for the header `User-Agent`.
+    static String library() {
+        String version = ClientSettings.class.getPackage().getImplementationVersion();
+        return version == null ? "althing-java" : "althing-java/" + version;
     }
 
     /// A user name and a password. `toString` omits the password.

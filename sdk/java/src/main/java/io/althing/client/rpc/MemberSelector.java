@@ -9,6 +9,7 @@ import io.grpc.ManagedChannelBuilder;
 import io.grpc.Metadata;
 import io.grpc.NameResolverRegistry;
 import io.grpc.Status;
+import io.grpc.stub.MetadataUtils;
 import java.net.URI;
 import java.util.BitSet;
 import java.util.Collections;
@@ -80,7 +81,11 @@ final class MemberSelector {
     private static ManagedChannel channel(URI endpoint, ClientSettings clientSettings) {
         boolean isWeb = clientSettings.isShortLived() && endpoint.getScheme().equals("http");
         return isWeb
-                ? new WebChannel(endpoint, clientSettings.answerBytesMax(), () -> transport(endpoint, clientSettings))
+                ? new WebChannel(
+                        endpoint,
+                        clientSettings.answerBytesMax(),
+                        clientSettings.applicationHeader(),
+                        () -> transport(endpoint, clientSettings))
                 : transport(endpoint, clientSettings);
     }
 
@@ -98,6 +103,8 @@ final class MemberSelector {
         // Runs callbacks on the network thread: they only complete futures, and the user's code runs
         // elsewhere.
         return builder.directExecutor()
+                .userAgent(ClientSettings.library())
+                .intercept(MetadataUtils.newAttachHeadersInterceptor(clientSettings.applicationHeader()))
                 .offloadExecutor(MemberSelector::resolve)
                 .disableServiceConfigLookUp()
                 .maxInboundMessageSize(clientSettings.answerBytesMax())

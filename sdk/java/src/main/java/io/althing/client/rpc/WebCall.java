@@ -74,7 +74,7 @@ final class WebCall<Q, A> extends ClientCall<Q, A> {
             byte[] body = WebFormat.frame(method.streamRequest(request).readAllBytes());
             OutputStream out = connected.getOutputStream();
             InputStream in = new BufferedInputStream(new TimedInput(connected));
-            out.write(WebFormat.head(channel.authority(), method, headers, body.length));
+            out.write(WebFormat.head(channel.authority(), method, identified(), body.length));
             WebFormat.Head head = WebFormat.readHead(in);
             // Send the body only after "100 Continue". A hung member accepts connections, but never sends that.
             if (head.isContinue()) {
@@ -98,6 +98,15 @@ final class WebCall<Q, A> extends ClientCall<Q, A> {
         } catch (RuntimeException e) {
             close(Status.INTERNAL.withDescription("malformed response").withCause(e));
         }
+    }
+
+    /// Returns the call's headers with those that a gRPC transport would add.
+    private Metadata identified() {
+        var all = new Metadata();
+        all.merge(headers);
+        all.merge(channel.identity);
+        all.put(Metadata.Key.of("user-agent", Metadata.ASCII_STRING_MARSHALLER), ClientSettings.library());
+        return all;
     }
 
     /// Connects to the first address of the host that accepts the connection.

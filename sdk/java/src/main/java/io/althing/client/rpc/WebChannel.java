@@ -5,6 +5,7 @@ import io.grpc.ClientCall;
 import io.grpc.ConnectivityState;
 import io.grpc.Deadline;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import java.net.URI;
 import java.util.Set;
@@ -31,6 +32,7 @@ final class WebChannel extends ManagedChannel {
 
     final URI endpoint;
     final int answerBytesMax;
+    final Metadata identity;
     private final Supplier<ManagedChannel> newTransport;
     private final Set<WebCall<?, ?>> calls = ConcurrentHashMap.newKeySet();
     private final AtomicInteger callsLeft = new AtomicInteger(CALLS_MAX);
@@ -41,10 +43,12 @@ final class WebChannel extends ManagedChannel {
     ///
     /// @param endpoint the member's endpoint, which must not use TLS
     /// @param answerBytesMax the maximum size of a response, in bytes
+    /// @param identity the headers that every call sends to name its application
     /// @param newTransport creates a normal gRPC channel to this endpoint
-    WebChannel(URI endpoint, int answerBytesMax, Supplier<ManagedChannel> newTransport) {
+    WebChannel(URI endpoint, int answerBytesMax, Metadata identity, Supplier<ManagedChannel> newTransport) {
         this.endpoint = endpoint;
         this.answerBytesMax = answerBytesMax;
+        this.identity = identity;
         this.newTransport = newTransport;
     }
 

@@ -84,7 +84,8 @@ public final class RemoteClusters implements RemoteRegistries, AutoCloseable {
                 RESPONSE_BYTES_MAX,
                 false,
                 Runnable::run,
-                CallMeter.NONE);
+                CallMeter.NONE,
+                "althing-datacenter");
         return Rpc.of(settings).waiting(TIMEOUT);
     }
 

@@ -1,0 +1,160 @@
+package io.althing.cli.usage;
+
+import com.google.protobuf.ByteString;
+import io.althing.api.v1.ActivityCoverage;
+import io.althing.api.v1.ActivityGrpc;
+import io.althing.api.v1.ActivityUseRequest;
+import io.althing.api.v1.ActivityUseResponse;
+import io.althing.api.v1.HeldLock;
+import io.althing.api.v1.HeldLocksGrpc;
+import io.althing.api.v1.ListHeldLocksRequest;
+import io.althing.api.v1.ListHeldLocksResponse;
+import io.althing.api.v1.LockClaim;
+import io.althing.api.v1.NameUse;
+import io.althing.cli.command.Argument;
+import io.althing.cli.command.CommandFailure;
+import io.althing.cli.command.CtlCommand;
+import io.althing.cli.terminal.Json;
+import io.althing.client.Althing;
+import io.althing.client.AlthingOptions;
+import io.althing.client.error.AlthingException;
+import io.althing.client.kv.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/// Shows who reads, writes, follows or holds a name.
+public final class UseCommand extends CtlCommand {
+    /// The kinds in the list of locks that belong to each kind of name.
+    private static final Map<String, List<String>> LOCK_KINDS = Map.of(
+            "lock", List.of("lock", "semaphore", "election", "barrier"),
+            "key", List.of("etcd"),
+            "znode", List.of("zookeeper"),
+            "consul-key", List.of("consul"),
+            "redis-key", List.of("redis"),
+            "stack", List.of("terraform"));
+
+    private final Argument<String> kind = parameter(
+            "KIND",
+            "key, znode, consul-key, redis-key, redis-channel, service, config, topic, group, lock, counter, database,"
+                    + " object or stack");
+    private final Argument<String> name =
+            parameter("NAME", "for config: APPLICATION/NAME, or ORGANISATION/APPLICATION/ENVIRONMENT/CLUSTER/NAME");
+    private final Argument<Boolean> isPrefix = flag("--prefix", "all names that begin with NAME");
+    private final Argument<String> since =
+            option("--since", "TIME", "15m, 2h or 3d ago, or a date or time; the whole record by default");
+    private final Argument<Integer> limit = option("--limit", "N", "1 to 500; 200 by default", 200);
+
+    @Override
+    public Integer call() {
+        CommandFailure.requireAtLeast(1, "--limit", limit.get());
+        Bytes wanted = commonOptions.bytes(fullName());
+        var request = ActivityUseRequest.newBuilder()
+                .setKind(kind.get())
+                .setName(ByteString.copyFrom(wanted.toArray()))
+                .setIsPrefix(isPrefix.get())
+                .setPeriodMillis(ViewText.periodMillis(since.get()))
+                .setLimit(limit.get())
+                .build();
+        try (Althing althing = commonOptions.connect(AlthingOptions::lazily)) {
+            ActivityUseResponse view =
+                    althing.call(ActivityGrpc.getUseMethod(), request).await();
+            List<Json> claims = claims(althing, request);
+            if (commonOptions.isStructured()) {
+                var uses = view.getUsesList().stream()
+                        .map(use -> ViewText.json(use).with("client", ViewText.json(use.getClient())));
+                commonOptions.print(Json.of("uses", uses.toList())
+                        .with("claims", claims)
+                        .with("coverage", ViewText.json(view.getCoverage())));
+            } else {
+                print(view, claims);
+            }
+            return ViewText.finish(commonOptions, view.getCoverage());
+        }
+    }
+
+    /// Completes the name of a configuration, because a short name would match nothing.
+    private String fullName() {
+        if (!kind.get().equals("config") || isPrefix.get()) {
+            return name.get();
+        }
+        String[] parts = name.get().split("/", -1);
+        if (parts.length != 2 && parts.length != 5) {
+            throw CommandFailure.misused("name a configuration as APPLICATION/NAME, or as"
+                    + " ORGANISATION/APPLICATION/ENVIRONMENT/CLUSTER/NAME as `ctl config list` does");
+        }
+        return parts.length == 5 ? name.get() : "default/" + parts[0] + "/default/default/" + parts[1];
+    }
+
+    /// Returns the holders and waiters of the lock with this name. They are in the replicated state,
+    /// and so outlast connections and the record of use.
+    private List<Json> claims(Althing althing, ActivityUseRequest use) {
+        if (use.getIsPrefix() || use.getName().isEmpty() || !LOCK_KINDS.containsKey(use.getKind())) {
+            return List.of();
+        }
+        var request = ListHeldLocksRequest.newBuilder()
+                .addAllKinds(LOCK_KINDS.get(use.getKind()))
+                .setName(use.getName());
+        List<Json> claims = new ArrayList<>();
+        try {
+            do {
+                ListHeldLocksResponse page = althing.call(HeldLocksGrpc.getListMethod(), request.build())
+                        .await();
+                for (HeldLock lock : page.getLocksList()) {
+                    lock.getHoldersList().forEach(each -> claims.add(json("holds", each)));
+                    lock.getWaitingList().forEach(each -> claims.add(json("waits", each)));
+                }
+                request.setPage(page.getNextPage());
+            } while (!request.getPage().isEmpty());
+        } catch (AlthingException e) {
+            commonOptions.printNote("incomplete: the holders of its lock are not known: " + CommandFailure.explain(e));
+        }
+        return claims;
+    }
+
+    private static Json json(String state, LockClaim claim) {
+        return Json.of("state", state)
+                .with("owner", claim.getOwner())
+                .with("session", claim.getSession())
+                .with("application", claim.getClient().getApplication())
+                .with("host", claim.getClient().getHost());
+    }
+
+    private void print(ActivityUseResponse view, List<Json> claims) {
+        ActivityCoverage coverage = view.getCoverage();
+        if (view.getUsesCount() > 0) {
+            listing(view.getUsesList())
+                    .json(use -> ViewText.json(use.getClient()))
+                    .column("USE", NameUse::getType)
+                    .escaped("NAME", use -> ViewText.name(use.getName()))
+                    .column("LAST", use -> ViewText.last(use, coverage))
+                    .column("REQUESTS", use -> use.getRequests() == 0 ? "" : use.getRequests())
+                    .column("OPEN", use -> use.getOpen() == 0 ? "" : use.getOpen())
+                    .column(
+                            "APPLICATION",
+                            use -> use.getClient().getIsHidden()
+                                    ? "(hidden)"
+                                    : use.getClient().getApplication())
+                    .fields("user", "address", "protocol", "library")
+                    .print();
+        } else if (claims.isEmpty()) {
+            commonOptions.print((coverage.getIsComplete() ? "no client has used it" : "no use is known")
+                    + (since.get().isEmpty() ? "" : " in this period") + "; " + ViewText.reach(coverage));
+            return;
+        }
+        if (!claims.isEmpty()) {
+            commonOptions.print(view.getUsesCount() > 0 ? "\nIts lock now:" : "Its lock now:");
+            listing(claims)
+                    .json(claim -> claim)
+                    .fields("state", "owner", "session", "application", "host")
+                    .print();
+        }
+        if (view.getUsesList().stream().anyMatch(use -> use.getName().getIsSummary())) {
+            commonOptions.printNote("… sums up many names with this prefix: that client may not have used yours");
+        }
+        if (coverage.getIsTruncated()) {
+            commonOptions.printNote("there are more uses than these newest ones; use --limit, or a longer name");
+        }
+        commonOptions.printNote(ViewText.reach(coverage));
+    }
+}
