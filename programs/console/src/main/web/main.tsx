@@ -4,6 +4,7 @@ import './console.css';
 import './app/frame.css';
 import './migrations/migrations.css';
 import './overview/overview.css';
+import './use/use.css';
 import './views.css';
 import './signals/components';
 import { finishSignOn } from './api/signOn';

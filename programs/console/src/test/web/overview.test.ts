@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Traffic } from '../../main/web/api/traffic';
+import type { Finding, Traffic } from '../../main/web/api/traffic';
 import { around, ceiling, spanOf } from '../../main/web/overview/figures';
+import { problemsOf } from '../../main/web/overview/problems';
 
 const NOW = 1_000_000;
 
@@ -34,4 +35,20 @@ test('nothing is said about a change whose counts are forgotten', () => {
 test('charts begin with the first request, and end at a round number', () => {
   assert.equal(spanOf(traffic(0)), 200);
   assert.deepEqual([0, 2.5, 27, 81, 100].map(ceiling), [2, 4, 30, 100, 200]);
+});
+
+function finding(check: string, subject: string, grade: Finding['grade'] = 'WARNING'): Finding {
+  return { grade, check, subject, text: '', advice: '', chineseText: '', chineseAdvice: '' };
+}
+
+test('the problems of the own team come first, then errors, then those of other applications', () => {
+  const findings = [
+    finding('backup', 'cluster'), finding('instances', 'bank-pay'), finding('disk', 'm1', 'FAILED'),
+    finding('instances', 'shop-cart'), finding('leader', 'cluster', 'OK'), finding('transactions', 'cluster'),
+  ];
+  const order = (team: string, isMember: boolean): string[] =>
+    problemsOf(findings, team, isMember).map((each) => each.findings.map(({ subject }) => subject).join('+'));
+  assert.deepEqual(order('shop', false), ['shop-cart', 'm1', 'bank-pay', 'cluster', 'cluster']);
+  assert.deepEqual(order('shop', true), ['bank-pay+shop-cart', 'cluster', 'm1', 'cluster']);
+  assert.deepEqual(order('', false), ['m1', 'bank-pay+shop-cart', 'cluster', 'cluster']);
 });

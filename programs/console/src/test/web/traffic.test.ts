@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { readTopicDescription } from '#api';
+import { parseHistory } from '../../main/web/api/metrics';
 import { Traffic } from '../../main/web/topics/traffic';
 
 /** A topic with `sent` messages, and groups that have taken so many of them. */
@@ -38,4 +39,17 @@ test('the groups with the greatest lags are shown, and only ten minutes are kept
   for (let second = 0; second < 2_000; second += 2) traffic.add([topic('a', 50, { x: 40, y: 50, z: 0 })], second);
   assert.deepEqual(traffic.greatestLags('a', 2).map((each) => each.group), ['x', 'z']);
   assert.equal(traffic.samples.length, 300);
+});
+test('the history of a member fills the charts before the first sample', () => {
+  const traffic = new Traffic();
+  traffic.add([topic('a', 400, { g: 390 })], 100);
+  traffic.fillPast(parseHistory(`# ages 25000,15000,5000
+althing_topic_messages_total{topic="a"} 100,200,400
+althing_topic_messages_total{topic="not listed"} 7,9000
+althing_group_waiting_messages{topic="a",group="g"} 0,50,10
+`, 100_000));
+  assert.deepEqual(traffic.samples.map((each) => each.seconds), [85, 95, 100]);
+  assert.deepEqual(traffic.rates('sent', ''), [10, 20, NaN]);
+  assert.deepEqual(traffic.rates('delivered', 'a'), [5, 24, NaN]);
+  assert.deepEqual(traffic.greatestLags('', 4)[0]?.values, [50, 10, 10]);
 });

@@ -11,6 +11,7 @@ const UNFOLDED_MAX = 8;
 export function rangeText(permission: access.Permission): string {
   const { from, end } = permission;
   if (end.length === 0) return t('range.key', { key: keyText(from) });
+  if (from.length === 0 && end.length === 1 && end[0] === 0) return t('range.all');
   const [first, last] = access.prefixRange(from.length === 1 && from[0] === 0 ? new Uint8Array(0) : from);
   if (compareBytes(first, from) === 0 && compareBytes(last, end) === 0) {
     return from.length === 1 && from[0] === 0 ? t('range.all') : t('range.prefix', { key: keyText(from) });

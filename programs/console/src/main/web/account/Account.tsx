@@ -4,7 +4,7 @@ import { login, logout, reason, user } from '../api/gateway';
 import { Confirm, Dialog } from '../parts/Dialog';
 import { InputDialog } from '../parts/InputDialog';
 import { useRefresh } from '../parts/useRefresh';
-import { t } from '../text';
+import { dateTime, t } from '../text';
 
 const REFRESH_MILLIS = 10_000;
 const DAY_SECONDS = 86_400;
@@ -71,7 +71,7 @@ function Secret(props: { issued: IssuedToken; close: () => void }) {
 
 function TokenRow(props: { token: TokenInfo; rotate: () => void; revoke: () => void }) {
   const { token } = props;
-  const time = (millis: number) => <td><time>{new Date(millis).toLocaleString('sv-SE')}</time></td>;
+  const time = (millis: number) => <td><time>{dateTime(millis)}</time></td>;
   return (
     <tr>
       <td><bdi>{token.user}</bdi></td>

@@ -1,5 +1,6 @@
 import { api } from '#api';
 import { ask, askText } from './gateway';
+import { parseHistory, type PastSample } from './metrics';
 
 /** A connection to another member. */
 export interface LinkStatus {
@@ -78,6 +79,8 @@ export interface Picture {
   /** The member that served this page. */
   readonly self: string;
   readonly now: number;
+  /** The features that have data, and `leases` and `standby` if the cluster has any. */
+  readonly inUse: readonly string[];
   readonly members: readonly MemberPicture[];
 }
 
@@ -87,6 +90,11 @@ export function look(): Promise<Picture> {
 
 export function metricsOf(member: string): Promise<string> {
   return askText('/ui/metrics', { member });
+}
+
+/** Returns the samples of the metrics for charts that a member has kept, or none if it cannot tell them. */
+export async function historyOf(member: string): Promise<PastSample[]> {
+  return parseHistory(await askText('/ui/history', { member }).catch(() => ''), Date.now());
 }
 
 /** Ids are hexadecimal in texts and decimal in etcd's JSON. */

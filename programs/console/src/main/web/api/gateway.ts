@@ -57,7 +57,8 @@ function wantsLogin(refusal: Refusal): boolean {
 }
 
 function headers(authorization: string): Record<string, string> {
-  const base = { 'content-type': 'application/json' };
+  // With this name, the members do not count what the console reads as a use.
+  const base = { 'content-type': 'application/json', 'althing-application': 'althing-console' };
   return authorization ? { ...base, authorization } : base;
 }
 

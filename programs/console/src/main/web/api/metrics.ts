@@ -28,12 +28,43 @@ export function parse(text: string): Figures {
   return figures;
 }
 
-/** Returns the sum of all samples with these labels; NaN if there is none. */
+/** The metrics at one moment of the past. */
+export interface PastSample {
+  readonly atMillis: number;
+  readonly figures: Figures;
+}
+
+/** Parses a member's history: a line with the ages of the samples, and a line with the values of each series. */
+export function parseHistory(text: string, nowMillis: number): PastSample[] {
+  const [head = '', ...lines] = text.split('\n');
+  const ages = head.match(/\d+/g) ?? [];
+  const series = lines.map((line) => [line.slice(0, line.lastIndexOf(' ')), line.split(' ').at(-1)?.split(',')]);
+  return ages.map((age, i) => {
+    // A list ends with the newest sample, and is shorter if its series is new.
+    const page = series.map(([name, values]) => `${name} ${values?.at(i - ages.length) ?? ''}`).join('\n');
+    return { atMillis: nowMillis - Number(age), figures: parse(page) };
+  });
+}
+
+function valuesOf(figures: Figures, name: string, labels: Record<string, string>): number[] {
+  return (figures.get(name) ?? [])
+    .filter((sample) => Object.entries(labels).every(([label, value]) => sample.labels[label] === value))
+    .map((sample) => sample.value);
+}
+
+/**
+ * Returns the value of the sample with these labels; NaN if there is none. Several samples of a counter are added up.
+ * Several samples of another metric give NaN, because a sum of timestamps or shares would be a wrong figure.
+ */
 export function figure(figures: Figures, name: string, labels: Record<string, string> = {}): number {
-  const wanted = (figures.get(name) ?? []).filter((sample) =>
-    Object.entries(labels).every(([label, value]) => sample.labels[label] === value),
-  );
-  return wanted.length === 0 ? NaN : wanted.reduce((sum, sample) => sum + sample.value, 0);
+  const values = valuesOf(figures, name, labels);
+  const isKnown = values.length === 1 || (values.length > 1 && name.endsWith('_total'));
+  return isKnown ? values.reduce((sum, value) => sum + value) : NaN;
+}
+
+/** Returns the least of all samples of a metric; NaN if there is none. */
+export function least(figures: Figures, name: string): number {
+  return valuesOf(figures, name, {}).sort((a, b) => a - b)[0] ?? NaN;
 }
 
 /** Returns the number of values at or below each bound, summed over all other labels. */

@@ -12,7 +12,8 @@ import { configEnvironments, scope, setScope, type Scope } from './scope';
 
 const BY_ENVIRONMENT: readonly Page[] = ['configs', 'services'];
 const BY_TEAM: readonly Page[] = [
-  ...BY_ENVIRONMENT, 'changes', 'keys', 'coordination', 'topics', 'transactions', 'kubernetes', 'stacks', 'teams',
+  ...BY_ENVIRONMENT, 'changes', 'load', 'map', 'keys', 'coordination', 'topics', 'transactions', 'kubernetes', 'stacks',
+  'teams',
 ];
 
 const OFFERED_MAX = 60;

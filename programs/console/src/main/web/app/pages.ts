@@ -21,6 +21,9 @@ import { Shards } from '../shards/Shards';
 import { Teams } from '../teams/Teams';
 import { Topics } from '../topics/Topics';
 import { Transactions } from '../transactions/Transactions';
+import { ApplicationMap } from '../use/ApplicationMap';
+import { Load } from '../use/Load';
+import { SpaceByPrefix } from '../use/SpaceByPrefix';
 import type { Page } from './route';
 
 export const GROUPS = ['first', 'data', 'applications', 'operations', 'learn'] as const;
@@ -42,6 +45,8 @@ const TWO_PEOPLE = `${ring(4.5, 5, 2)}${ring(11.5, 5, 2)}M1 13a3.5 4 0 0 1 7 0a3
 export const VIEWS: Record<Page, PageEntry> = {
   overview: { view: Overview, group: 'first', icon: 'M2 2h5v7H2zM9.5 2H14v4H9.5zM2 11.5h5V14H2zM9.5 8.5H14V14H9.5z' },
   changes: { view: Changes, group: 'first', icon: 'M8 2v7M4.5 5.5h7M4.5 13h7' },
+  load: { view: Load, group: 'first', icon: 'M3 14V9M8 14V2M13 14V6' },
+  map: { view: ApplicationMap, group: 'first', icon: `${ring(3.5, 8, 2)}M5.5 8 11 3.5h3M5.5 8H14M5.5 8l5.5 4.5h3` },
   keys: { view: Keys, group: 'data', icon: `${ring(5, 11, 3)}M7.2 8.8 14 2M11.5 4.5l2 2` },
   leases: { view: Leases, group: 'data', icon: `${ring(8, 8, 6)}M8 4.5V8l2.5 1.5` },
   coordination: { view: Coordination, group: 'data', icon: 'M3 7h10v7H3zM5 7V5a3 3 0 0 1 6 0v2' },
@@ -55,6 +60,7 @@ export const VIEWS: Record<Page, PageEntry> = {
   stacks: { view: Stacks, group: 'applications', icon: 'M8 2l6 3-6 3-6-3zM2 8l6 3 6-3M2 11l6 3 6-3' },
   cluster: { view: Cluster, group: 'operations', icon: ring(8, 4, 2.2) + ring(3.7, 12, 2.2) + ring(12.3, 12, 2.2) },
   health: { view: Health, group: 'operations', icon: 'M1.5 8h3l2-5 3 10 2-5h3' },
+  space: { view: SpaceByPrefix, group: 'operations', icon: `${ring(8, 8, 6)}M8 2v6l4.5 4` },
   recovery: { view: Recovery, group: 'operations', icon: 'M2.5 8a5.5 5.5 0 1 0 1.7-4M2.5 2v3h3M8 5v3l2 1.5' },
   migrations: { view: Migrations, group: 'operations', icon: 'M1.5 8h9l-3-3M10.5 8l-3 3M10 2.5h4v11h-4' },
   teams: { view: Teams, group: 'operations', icon: TWO_PEOPLE },

@@ -7,9 +7,9 @@ import { batch, computed, signal } from '../signals';
 
 /** In the order of the navigation. */
 export const PAGES = [
-  'overview', 'changes', 'keys', 'leases', 'coordination', 'shards', 'services', 'configs', 'topics', 'transactions',
-  'kubernetes', 'tasks', 'stacks', 'cluster', 'health', 'recovery', 'migrations', 'teams', 'access', 'account',
-  'audit', 'lab',
+  'overview', 'changes', 'load', 'map', 'keys', 'leases', 'coordination', 'shards', 'services', 'configs', 'topics',
+  'transactions', 'kubernetes', 'tasks', 'stacks', 'cluster', 'health', 'space', 'recovery', 'migrations', 'teams',
+  'access', 'account', 'audit', 'lab',
 ] as const;
 export type Page = (typeof PAGES)[number];
 

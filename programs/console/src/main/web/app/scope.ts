@@ -13,6 +13,8 @@ import { belongsTo, serviceName } from './names';
 const TEAM = 'althing.team';
 const ENVIRONMENT = 'althing.environment';
 const CHOSEN_FOR = 'althing.scopeUser';
+const OWN_TEAM = 'althing.ownTeam';
+const HAS_TEAMS = 'althing.hasTeams';
 const PAGES_MAX = 50;
 
 /** An empty name stands for all. */
@@ -31,6 +33,12 @@ export function setScope(next: Scope): void {
   scope.value = next;
 }
 
+/** A team in which the user has a role; empty for none. */
+export const ownTeam = signal(sessionStorage.getItem(OWN_TEAM) ?? '');
+
+/** Whether the user could see any team at its login. */
+export const hasTeams = signal(sessionStorage.getItem(HAS_TEAMS) === 'true');
+
 /** The user for whom the scope was chosen. */
 const chosenFor = signal(sessionStorage.getItem(CHOSEN_FOR) ?? '');
 
@@ -41,6 +49,10 @@ async function selectOwnTeam(name: string): Promise<void> {
   const { team } = scope.peek();
   const own = teams?.find((each) => each.ownRoles.length > 0)?.name ?? '';
   if (teams && team !== own && !teams.some((each) => each.name === team)) setScope({ team: own, environment: '' });
+  ownTeam.value = own;
+  hasTeams.value = !!teams?.length;
+  sessionStorage.setItem(OWN_TEAM, own);
+  sessionStorage.setItem(HAS_TEAMS, String(hasTeams.peek()));
   sessionStorage.setItem(CHOSEN_FOR, name);
   chosenFor.value = name;
 }

@@ -7,7 +7,7 @@ import { parameters } from '../app/route';
 import { picture } from '../app/state';
 import { Empty } from '../parts/Empty';
 import { useLoading } from '../parts/Loading';
-import { t } from '../text';
+import { dateTime, t, withDates } from '../text';
 
 const STEP = 100;
 
@@ -69,14 +69,14 @@ export function AuditRows(props: { records: readonly AuditRecord[] }) {
           {props.records.map((each) => (
             <tr key={each.place}>
               <td class="number quiet">{each.place}</td>
-              <td><time title={each.at}>{new Date(each.atMillis).toLocaleString('sv-SE')}</time></td>
+              <td><time title={each.at}>{dateTime(each.atMillis)}</time></td>
               <td>
                 <bdi>{visible(each.user) || <span class="quiet">{t('audit.anonymous')}</span>}</bdi>
                 {each.address && <small class="quiet mono"> {each.address}</small>}
               </td>
               <td class="mono">{each.action}</td>
               <td class="key-name"><bdi>{visible(each.subject)}</bdi></td>
-              <td class="key-name"><bdi>{visible(each.detail)}</bdi></td>
+              <td class="key-name"><bdi>{withDates(visible(each.detail))}</bdi></td>
               <td class="quiet">{memberName(memberOf(each))}</td>
             </tr>
           ))}

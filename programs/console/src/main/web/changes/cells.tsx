@@ -1,13 +1,13 @@
 import type { PastChange } from '#api';
 import { visible } from '../api/bytes';
+import { Time } from '../parts/Age';
 import { t } from '../text';
 
 const ACTIONS = ['created', 'changed', 'deleted', 'released'] as const;
 
 export function When({ of }: { of: PastChange }) {
   if (of.atMillis === 0) return <span class="quiet">{t('changes.unrecorded')}</span>;
-  const date = new Date(of.atMillis);
-  return <time title={date.toISOString()}>{date.toLocaleString('sv-SE')}</time>;
+  return <Time millis={of.atMillis} />;
 }
 
 export function Who({ of }: { of: PastChange }) {

@@ -4,7 +4,7 @@ import {
   leaderOf, nameOf, promote, removeMember, transferLeadership, type MemberPicture, type Picture,
 } from '../api/cluster';
 import { Confirm } from '../parts/Dialog';
-import { clockTime, count, t } from '../text';
+import { count, dateTime, t } from '../text';
 import { AddMember } from './AddMember';
 import { Members } from './Members';
 import { MemberGraph } from './MemberGraph';
@@ -56,7 +56,7 @@ function Happenings() {
         {events.value.length === 0 && <li class="quiet">{t('events.none')}</li>}
         {events.value.map((event) => (
           <li key={event.number}>
-            <time>{clockTime(event.atMillis)}</time> {t(event.text, event.values)}
+            <time>{dateTime(event.atMillis)}</time> {t(event.text, event.values)}
           </li>
         ))}
       </ol>

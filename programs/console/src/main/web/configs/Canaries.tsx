@@ -11,7 +11,7 @@ import {
 import { visible } from '../api/bytes';
 import { DiffView } from '../keys/DiffView';
 import { Confirm, Dialog } from '../parts/Dialog';
-import { count, t } from '../text';
+import { count, dateTime, t } from '../text';
 import { ConfirmRelease } from './ConfirmRelease';
 import { Buttons, NumberField, submitting, TextField } from './fields';
 import { NoteLine } from './NoteLine';
@@ -218,7 +218,7 @@ export function CanaryView(props: {
       <Progress of={of} reports={reports} />
       <DiffView before={release?.file.text ?? ''} after={of.release.file.text} />
       {!of.haltReason && of.promoteAtMillis > 0 && (
-        <p class="warn">{t('configs.scheduled', { time: new Date(of.promoteAtMillis).toLocaleString('sv') })}</p>
+        <p class="warn">{t('configs.scheduled', { time: dateTime(of.promoteAtMillis) })}</p>
       )}
       {of.haltReason && <p class="bad">{t('configs.halted', { reason: visible(of.haltReason) })}</p>}
       <div class="buttons">

@@ -3,6 +3,7 @@ import { api, type ListedNamespace } from '#api';
 import { reason } from '../api/gateway';
 import { Dialog } from '../parts/Dialog';
 import { count, t } from '../text';
+import { RecentUse } from '../use/Use';
 import { Buttons, CheckField, submitting, TextField } from './fields';
 import { pathOf } from './path';
 import { Address } from './PlaceFields';
@@ -13,6 +14,7 @@ export function DeleteDialog(props: { of: readonly ListedNamespace[]; done: () =
   const [left, setLeft] = useState(props.of);
   const [why, setWhy] = useState('');
   const [isAccepted, setAccepted] = useState(false);
+  const [isChecked, setChecked] = useState(false);
   const action = useAction();
   const isUsed = left.some((each) => each.clients > 0);
 
@@ -42,13 +44,17 @@ export function DeleteDialog(props: { of: readonly ListedNamespace[]; done: () =
           ))}
         </ul>
         <p>{t('delete.effect')}</p>
+        <RecentUse
+          of={props.of.map((each) => ({ kind: 'config', name: pathOf(each.namespace) }))}
+          checked={() => setChecked(true)}
+        />
         {isUsed && <CheckField label={t('delete.used')} value={isAccepted} change={setAccepted} />}
         <TextField label={t('configs.reason')} value={why} change={setWhy} />
         <Buttons
           action={action}
           label={t('delete.open')}
           close={props.close}
-          isReady={!isUsed || isAccepted}
+          isReady={isChecked && (!isUsed || isAccepted)}
           isDangerous
         />
       </form>

@@ -3,7 +3,7 @@ import { api, type ConfigDraft, type ConfigNamespace, type NamespaceDescription 
 import { user } from '../api/gateway';
 import { DiffView } from '../keys/DiffView';
 import { Confirm } from '../parts/Dialog';
-import { t } from '../text';
+import { dateTime, t } from '../text';
 import { ConfirmRelease } from './ConfirmRelease';
 import { Failure, TextField } from './fields';
 import { NoteLine } from './NoteLine';
@@ -51,7 +51,7 @@ export function DraftView(props: {
       {of.base !== (release?.release ?? 0) && <p class="warn">{t('draft.outdated')}</p>}
       {of.problem && <p class="bad">{t('configs.problem', { reason: of.problem })}</p>}
       {of.releaseAtMillis > 0 && (
-        <p class="warn">{t('configs.scheduled', { time: new Date(of.releaseAtMillis).toLocaleString('sv') })}</p>
+        <p class="warn">{t('configs.scheduled', { time: dateTime(of.releaseAtMillis) })}</p>
       )}
       {of.reviews.map((each) => (
         <p key={each.note.user}>

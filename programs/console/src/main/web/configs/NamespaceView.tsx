@@ -5,6 +5,7 @@ import { reason, user } from '../api/gateway';
 import { address } from '../app/route';
 import { useRefresh } from '../parts/useRefresh';
 import { count, t } from '../text';
+import { Use } from '../use/Use';
 import { CanaryView } from './Canaries';
 import { Clients } from './Clients';
 import { AcrossEnvironments } from './Comparison';
@@ -19,7 +20,7 @@ import { SettingsForm } from './SettingsForm';
 
 const FOLLOW_MILLIS = 1_000;
 const UNSAVED_MAX = 20;
-const TABS = ['content', 'clients', 'history', 'environments', 'settings'] as const;
+const TABS = ['content', 'clients', 'use', 'history', 'environments', 'settings'] as const;
 
 /** What can be done with one namespace, or with several at once. */
 export const OPERATIONS = ['clone', 'export', 'delete'] as const;
@@ -212,6 +213,7 @@ export function NamespaceView(props: {
         </>
       )}
       {found && tab === 'clients' && <Clients of={found} />}
+      {tab === 'use' && <Use kind="config" name={pathOf(namespace)} />}
       {shared && tab === 'history' && <ReleaseHistory {...shared} />}
       {found && tab === 'environments' && <AcrossEnvironments key={release?.release} namespace={namespace} />}
       {shared && tab === 'settings' && <SettingsForm {...shared} />}

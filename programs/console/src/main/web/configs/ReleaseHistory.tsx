@@ -4,7 +4,7 @@ import { api, type ConfigNamespace, type ConfigRelease, type NamespaceDescriptio
 import { visible } from '../api/bytes';
 import { reason } from '../api/gateway';
 import { DiffView } from '../keys/DiffView';
-import { t } from '../text';
+import { dateTime, t } from '../text';
 import { ConfirmRelease } from './ConfirmRelease';
 import { Failure } from './fields';
 import { FileView } from './FileView';
@@ -94,7 +94,7 @@ export function ReleaseHistory(props: {
                   {each.release === current?.release && <span class="mark good">{t('history.current')}</span>}
                 </td>
                 <td>
-                  <time>{new Date(each.note.millis).toLocaleString('sv')}</time>
+                  <time>{dateTime(each.note.millis)}</time>
                 </td>
                 <td>
                   <bdi>{visible(each.note.user)}</bdi>

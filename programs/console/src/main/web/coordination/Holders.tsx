@@ -1,6 +1,5 @@
-import type { Holder, SessionClient, Waiter } from '#api';
+import type { LockClaim, SessionClient } from '#api';
 import { visible } from '../api/bytes';
-import { leaseName } from '../api/leases';
 import { second, Age } from '../parts/Age';
 import { duration, t } from '../text';
 
@@ -16,26 +15,26 @@ export function ClientLine(props: { of: SessionClient }) {
   );
 }
 
-/** A client: the label of its session, the owner, and the session. All of them are untrusted text. */
-export function ClaimantLabel(props: { of: Holder | Waiter }) {
-  const { label, claimant: { owner, session } } = props.of;
+/** A holder or a waiting client, with all that the cluster knows about it. All of it is untrusted text. */
+export function Claimant(props: { of: LockClaim }) {
+  const { label, owner, session } = props.of;
   return (
-    <div>
+    <div class="client">
       <ClientLine of={props.of.client} />
       {label && <bdi class="label">{visible(label)}</bdi>} <bdi class="mono">{visible(owner)}</bdi>{' '}
-      <small class="quiet mono">{leaseName(session)}</small>
+      <small class="quiet mono tail">{visible(session)}</small>
     </div>
   );
 }
 
-/** The approximate time of the grant or request; unknown if it was before the member started. */
+/** The approximate time of the grant or request; 0 if it is unknown. */
 export function StartTime(props: { millis: number }) {
-  if (props.millis === 0) return <span class="quiet" title={t('locks.longAgo')}>{t('unknown')}</span>;
+  if (props.millis === 0) return <span class="quiet">{t('unknown')}</span>;
   return <Age millis={props.millis} />;
 }
 
 /** The time since then. */
 export function Elapsed(props: { millis: number }) {
-  if (props.millis === 0) return <span class="quiet" title={t('locks.longAgo')}>{t('unknown')}</span>;
+  if (props.millis === 0) return <span class="quiet">{t('unknown')}</span>;
   return <span>{duration(Math.max(0, Math.floor((second.value - props.millis) / 1_000)))}</span>;
 }

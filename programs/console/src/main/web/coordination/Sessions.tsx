@@ -1,19 +1,17 @@
 import { useEffect, useState } from 'preact/hooks';
 import { api, type SessionClaim } from '#api';
-import { visible } from '../api/bytes';
+import { keyText, utf8, visible } from '../api/bytes';
 import { leaseName, leaseOf, remaining, type Lease } from '../api/leases';
 import { second } from '../parts/Age';
 import { Empty } from '../parts/Empty';
 import { count, duration, t } from '../text';
 import { ClientLine, StartTime } from './Holders';
+import type { Named } from './kinds';
 import { paged, usePages } from './usePages';
 
 const STEP = 50;
 const ASK_MILLIS = 5_000;
 const CLAIMS_SHOWN = 5;
-
-/** Identifies a lock, semaphore, election or barrier. */
-export type Named = Pick<SessionClaim, 'kind' | 'name'>;
 
 function Claims(props: { of: readonly SessionClaim[]; choose: (of: Named) => void }) {
   return (
@@ -21,7 +19,11 @@ function Claims(props: { of: readonly SessionClaim[]; choose: (of: Named) => voi
       {props.of.slice(0, CLAIMS_SHOWN).map((each) => (
         <div key={`${each.kind} ${each.name} ${each.owner}`}>
           <small class="quiet">{t(`kind.${each.kind}`)}</small>{' '}
-          <button type="button" class="link mono" onClick={() => props.choose(each)}>
+          <button
+            type="button"
+            class="link mono"
+            onClick={() => props.choose({ kind: each.kind.toLowerCase(), name: keyText(utf8(each.name)) })}
+          >
             <bdi>{visible(each.name)}</bdi>
           </button>
         </div>

@@ -1,7 +1,7 @@
-import { useEffect, useState } from 'preact/hooks';
-import { disarm, metricsOf, nameOf } from '../api/cluster';
+import { useEffect, useRef, useState } from 'preact/hooks';
+import { disarm, historyOf, metricsOf, nameOf } from '../api/cluster';
 import { reason } from '../api/gateway';
-import { figure, type Figures } from '../api/metrics';
+import { figure, least, parse, type Figures } from '../api/metrics';
 import { parameters } from '../app/route';
 import { picture, self } from '../app/state';
 import { Attention } from '../overview/Attention';
@@ -9,12 +9,12 @@ import { Confirm } from '../parts/Dialog';
 import { Age } from '../parts/Age';
 import { useRefresh } from '../parts/useRefresh';
 import { count, duration, size, t, type Text } from '../text';
-import { Busy } from './Busy';
 import { LiveChart } from './LiveChart';
 import { Recording } from './series';
 import { Space } from './Space';
 
 const PERIOD_MILLIS = 1_000;
+const GAP_MILLIS = 20_000;
 
 /** The samples of each member that was shown, as long as the tab is open. */
 const recordings = new Map<string, Recording>();
@@ -25,32 +25,34 @@ function recordingOf(member: string): Recording {
   return found;
 }
 
-function whole(value: number): string {
-  return Number.isNaN(value) ? t('unknown') : count(value);
+function known(value: number, format = count): string {
+  return Number.isNaN(value) ? t('unknown') : format(value);
 }
 
 function Facts(props: { figures: Figures }) {
   const of = (name: string, labels?: Record<string, string>): number => figure(props.figures, name, labels);
   const now = Date.now() / 1_000;
-  const certificate = of('althing_certificate_end_timestamp_seconds');
-  const facts: [string, string][] = [
-    [t('fact.keys'), whole(of('etcd_debugging_mvcc_keys_total'))],
-    [t('fact.watchers'), whole(of('etcd_debugging_mvcc_watcher_total'))],
-    [t('fact.slowWatchers'), whole(of('etcd_debugging_mvcc_slow_watcher_total'))],
-    [t('fact.leases'), whole(of('althing_leases'))],
-    [t('fact.connections'), whole(of('althing_client_connections'))],
-    [t('fact.leaderChanges'), whole(of('etcd_server_leader_changes_seen_total'))],
-    [t('fact.failedWrites'), whole(of('etcd_server_proposals_failed_total'))],
-    [t('fact.slowApplies'), whole(of('etcd_server_slow_apply_total'))],
-    [t('fact.refused'), whole(of('althing_answers_refused_total'))],
-    [t('fact.memory'), size(of('process_resident_memory_bytes') || 0)],
-    [t('fact.disk'), size(of('althing_disk_free_bytes', { directory: 'data' }) || 0)],
-    [t('fact.up'), duration(now - of('process_start_time_seconds'))],
+  const certificate = least(props.figures, 'althing_certificate_end_timestamp_seconds');
+  const facts: [Text, string][] = [
+    ['fact.keys', known(of('etcd_debugging_mvcc_keys_total'))],
+    ['fact.watchers', known(of('etcd_debugging_mvcc_watcher_total'))],
+    ['fact.slowWatchers', known(of('etcd_debugging_mvcc_slow_watcher_total'))],
+    ['fact.leases', known(of('althing_leases'))],
+    ['fact.connections', known(of('althing_client_connections'))],
+    ['fact.leaderChanges', known(of('etcd_server_leader_changes_seen_total'))],
+    ['fact.failedWrites', known(of('etcd_server_proposals_failed_total'))],
+    ['fact.slowApplies', known(of('etcd_server_slow_apply_total'))],
+    ['fact.refused', known(of('althing_answers_refused_total'))],
+    ['fact.memory', known(of('process_resident_memory_bytes'), size)],
+    ['fact.disk', known(of('althing_disk_free_bytes', { directory: 'data' }), size)],
+    ['fact.up', duration(now - of('process_start_time_seconds'))],
   ];
-  if (!Number.isNaN(certificate)) facts.push([t('fact.certificate'), duration(certificate - now)]);
+  if (!Number.isNaN(certificate)) {
+    facts.push([certificate > now ? 'fact.certificate' : 'fact.expired', duration(Math.abs(certificate - now))]);
+  }
   return (
     <dl class="facts">
-      {facts.map(([name, value]) => <div key={name}><dt>{name}</dt><dd>{value}</dd></div>)}
+      {facts.map(([name, value]) => <div key={name}><dt>{t(name)}</dt><dd data-figure={name}>{value}</dd></div>)}
     </dl>
   );
 }
@@ -101,13 +103,19 @@ export function Health() {
   const shown = picture.value?.members.find((each) => nameOf(each) === chosen) ?? self.value;
   const member = shown?.id ?? '';
   const recording = recordingOf(member);
+  const last = useRef<{ member: string; figures: Figures; atMillis: number } | null>(null);
+  const latest = last.current?.member === member ? last.current.figures : null;
 
   async function sample(isOver: () => boolean): Promise<boolean> {
     if (!member) return false;
     try {
-      const text = await metricsOf(member);
+      // The history fills the time in which the page was closed or hidden.
+      const isBehind = last.current?.member !== member || Date.now() - last.current.atMillis > GAP_MILLIS;
+      const [text, history] = await Promise.all([metricsOf(member), isBehind ? historyOf(member) : []]);
       if (isOver()) return false;
-      recording.add(text, Date.now());
+      last.current = { member, figures: parse(text), atMillis: Date.now() };
+      recording.catchUp(history);
+      recording.add(last.current.figures, last.current.atMillis);
       setFailure(null);
       setVersion((was) => was + 1);
     } catch (error) {
@@ -140,15 +148,14 @@ export function Health() {
           {t('health.silent')} <Age millis={failure.sinceMillis} /> {failure.why}
         </p>
       )}
-      {recording.latest && (
+      {latest && (
         <section class="panel">
           <h2>{t('health.state')}</h2>
-          <Alarms figures={recording.latest} />
-          <Facts figures={recording.latest} />
+          <Alarms figures={latest} />
+          <Facts figures={latest} />
         </section>
       )}
       {shown && <Attention subject={nameOf(shown)} />}
-      {recording.latest && <Space figures={recording.latest} />}
       <div class="charts">
         {recording.charts.map((chart, i) => (
           <LiveChart
@@ -160,7 +167,7 @@ export function Health() {
           />
         ))}
       </div>
-      <Busy member={member} />
+      {latest && <Space figures={latest} />}
     </>
   );
 }

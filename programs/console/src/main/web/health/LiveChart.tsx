@@ -9,6 +9,10 @@ type Chart = Omit<Measured, 'lines'> & { readonly lines: readonly Omit<Line, 'va
 
 const HEIGHT = 170;
 const AXIS_WIDTH = 64;
+const WHOLE_STEPS = Array.from({ length: 15 }, (_, i) => [1, 2, 5].map((each) => each * 10 ** i)).flat();
+
+/** A longer legend leaves out the lines that have been 0 all the time. */
+const LEGEND_MAX = 4;
 
 /** The shortest time axis; it grows with the data. */
 const SPAN_SECONDS = 60;
@@ -40,6 +44,13 @@ function colour(name: string): string {
   return color;
 }
 
+/** Returns the indexes of the values of a series that have no value beside them. */
+function lonely(plot: uPlot, series: number): number[] {
+  const values = Array.from(plot.data[series] ?? [], (value) => value ?? null);
+  const has = (i: number): boolean => (values[i] ?? null) !== null;
+  return values.map((_, i) => i).filter((i) => has(i) && !has(i - 1) && !has(i + 1));
+}
+
 function options(chart: Chart, width: number): uPlot.Options {
   const axis: uPlot.Axis = {
     stroke: colour('--quiet'),
@@ -47,6 +58,7 @@ function options(chart: Chart, width: number): uPlot.Options {
     ticks: { show: false },
     font: '11px system-ui, sans-serif',
   };
+  const steps = chart.unit === 'count' ? { incrs: WHOLE_STEPS } : {};
   return {
     width,
     height: HEIGHT,
@@ -58,7 +70,7 @@ function options(chart: Chart, width: number): uPlot.Options {
     },
     axes: [
       { ...axis, size: 28, values: '{HH}:{mm}:{ss}', space: 80 },
-      { ...axis, size: AXIS_WIDTH, values: (_, ticks) => ticks.map((tick) => format(chart, tick)) },
+      { ...axis, size: AXIS_WIDTH, values: (_, ticks) => ticks.map((tick) => format(chart, tick)), ...steps },
     ],
     series: [
       { label: t('health.time'), value: '{HH}:{mm}:{ss}' },
@@ -68,6 +80,8 @@ function options(chart: Chart, width: number): uPlot.Options {
         dash: i === 0 || line.colour ? [] : [8 - 2 * i, 3],
         width: 1.5,
         spanGaps: false,
+        // A value between two gaps has no line, and so needs a dot.
+        points: { show: false, size: 4, filter: lonely },
         value: (_: uPlot, value: number | null) => format(chart, value),
       })),
     ],
@@ -104,15 +118,18 @@ export function LiveChart(props: {
   }, [redraw.value, language.value]);
   useEffect(() => plot.current?.setData(data()), [props.version]);
   const latest = props.values.map((line) => line.at(-1) ?? NaN);
+  const isNamed = (i: number): boolean => props.values.length <= LEGEND_MAX || !!props.values[i]?.some((v) => v > 0);
   return (
     <section class="panel chart">
       <h2>{t(props.chart.title)}{props.subject && <bdi class="subject">{props.subject}</bdi>}</h2>
       <p class="now">
-        {props.chart.lines.map((line, i) => (
+        {props.chart.lines.map((line, i) => isNamed(i) && (
           <span key={i} class={`series-${line.colour ?? i + 1}`}>
-            {line.label ?? t(line.text)} <b>{format(props.chart, latest[i] ?? NaN)}</b>
+            <bdi class="series-name">{line.label ?? t(line.text)}</bdi>{' '}
+            <b data-figure={`${line.text} ${line.label ?? ''}`.trim()}>{format(props.chart, latest[i] ?? NaN)}</b>
           </span>
         ))}
+        {props.values.length > 0 && !props.values.some((_, i) => isNamed(i)) && t('load.none')}
       </p>
       <div ref={box} class="plot" />
     </section>

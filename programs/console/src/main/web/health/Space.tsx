@@ -1,5 +1,6 @@
 import { visible } from '../api/bytes';
 import { figure, type Figures } from '../api/metrics';
+import { address, page } from '../app/route';
 import { count, duration, size, t } from '../text';
 
 /** The limits from which `ctl doctor` warns. */
@@ -48,7 +49,10 @@ export function Space(props: { figures: Figures }) {
   const diskSeconds = figure(props.figures, 'althing_disk_until_full_seconds', { directory: 'data' });
   return (
     <section class="panel" data-test="space">
-      <h2>{t('storage.title')}</h2>
+      <h2>
+        {t('storage.title')}
+        {page.value !== 'space' && <a class="aside" href={address('space')}>{t('storage.byPrefix')}</a>}
+      </h2>
       <div class="wide-table" tabIndex={0}>
         <table>
           <thead>
@@ -63,14 +67,17 @@ export function Space(props: { figures: Figures }) {
             {featuresOf(props.figures).map((each) => (
               <tr key={each.name} data-feature={each.name}>
                 <td>{each.name}</td>
-                <td class="number">{count(each.rows)}</td>
-                <td class="number">{size(each.stored)}</td>
-                <td class="number">{size(each.old)}</td>
-                <td class="number">{each.quota > 0 ? size(each.quota) : '–'}</td>
-                <td class={each.share >= SHARE_WARNING ? 'number warn' : 'number'}>
+                <td class="number" data-figure={`rows ${each.name}`}>{count(each.rows)}</td>
+                <td class="number" data-figure={`stored ${each.name}`}>{size(each.stored)}</td>
+                <td class="number" data-figure={`old ${each.name}`}>{size(each.old)}</td>
+                <td class="number" data-figure={`quota ${each.name}`}>{each.quota > 0 ? size(each.quota) : '–'}</td>
+                <td class={each.share >= SHARE_WARNING ? 'number warn' : 'number'} data-figure={`used ${each.name}`}>
                   {each.quota > 0 ? `${(100 * each.share).toFixed(1)} %` : '–'}
                 </td>
-                <td class={each.secondsLeft < FORECAST_WARNING_SECONDS ? 'number warn' : 'number'}>
+                <td
+                  class={each.secondsLeft < FORECAST_WARNING_SECONDS ? 'number warn' : 'number'}
+                  data-figure={`fullIn ${each.name}`}
+                >
                   {duration(each.secondsLeft)}
                 </td>
               </tr>
@@ -79,7 +86,7 @@ export function Space(props: { figures: Figures }) {
         </table>
       </div>
       {diskSeconds >= 0 && (
-        <p class={diskSeconds < FORECAST_WARNING_SECONDS ? 'warn' : 'quiet'}>
+        <p class={diskSeconds < FORECAST_WARNING_SECONDS ? 'warn' : 'quiet'} data-figure="disk full">
           {t('storage.disk', { time: duration(diskSeconds) })}
         </p>
       )}

@@ -1,4 +1,4 @@
-import { figure, parse, quantile, type Figures } from '../api/metrics';
+import { figure, quantile, type Figures, type PastSample } from '../api/metrics';
 import { colourOf, titleOf } from '../api/traffic';
 import type { Text } from '../text';
 
@@ -111,21 +111,29 @@ const CHARTS: readonly Chart[] = [
   },
 ];
 
-/** Ten minutes, a sample a second. */
-export const SAMPLES_MAX = 600;
+const KEPT_SECONDS = 600;
 
-/** The samples of one member; at most [SAMPLES_MAX] are kept. */
+/** Over a shorter time, a single request would look like a high rate. */
+const SPACING_MILLIS_MIN = 500;
+
+/** The samples of one member; those of the last ten minutes are kept. */
 export class Recording {
   /** The names of the protocols that the member serves. */
   protocols: string | null = null;
   charts: readonly Chart[] = [];
   times: number[] = [];
   values: number[][][] = [];
-  latest: Figures | null = null;
+  private latest: Figures | null = null;
   private latestMillis = 0;
 
-  add(text: string, atMillis: number): void {
-    const figures = parse(text);
+  /** Adds those samples of the member's history that are newer than the recording. */
+  catchUp(history: readonly PastSample[]): void {
+    for (const { figures, atMillis } of history) {
+      if (atMillis > this.latestMillis + SPACING_MILLIS_MIN) this.add(figures, atMillis);
+    }
+  }
+
+  add(figures: Figures, atMillis: number): void {
     const names = (figures.get(REQUESTS) ?? []).map(({ labels }) => labels['protocol'] ?? '');
     if (names.join() !== this.protocols) {
       this.protocols = names.join();
@@ -140,7 +148,7 @@ export class Recording {
       this.charts.forEach((chart, c) =>
         chart.lines.forEach((line, l) => this.values[c]?.[l]?.push(line.value(before, figures, seconds))),
       );
-      if (this.times.length > SAMPLES_MAX) {
+      while ((this.times[0] ?? Infinity) < atMillis / 1_000 - KEPT_SECONDS) {
         this.times.shift();
         this.values.forEach((chart) => chart.forEach((line) => line.shift()));
       }

@@ -6,6 +6,7 @@ import type { Guarded, KeyValue } from '../api/kv';
 import { Confirm } from '../parts/Dialog';
 import { useRefresh } from '../parts/useRefresh';
 import { count, size, t } from '../text';
+import { FoldedUse } from '../use/Use';
 import { Editor } from './Editor';
 import { FoldedHistory } from './HistoryView';
 import { ValueView } from './ValueView';
@@ -143,11 +144,13 @@ export function ConsulEntry(props: { name: string; gone: () => void }) {
         </>
       )}
       {!edited && <FoldedHistory kind="consul-key" name={key} version={entry?.modifyIndex ?? 0} />}
+      {!edited && <FoldedUse kind="consul-key" name={key} />}
       {deleted && (
         <Confirm
           title={t('delete.title')}
           body={t(deleted.session ? 'consul.deleteLocked' : 'consul.delete', { key: visible(key) })}
           action={t('delete')}
+          deleted={[{ kind: 'consul-key', name: key }]}
           run={() => remove(deleted.modifyIndex)}
           close={() => setDeleted(null)}
         />

@@ -5,6 +5,7 @@ import { modRevisionOf, read, remove, save, type KeyValue } from '../api/kv';
 import { address } from '../app/route';
 import { Confirm } from '../parts/Dialog';
 import { count, size, t } from '../text';
+import { Use } from '../use/Use';
 import { Countdown } from './Countdown';
 import { Editor } from './Editor';
 import { HistoryView } from './HistoryView';
@@ -15,7 +16,7 @@ const LOOK_MILLIS = 2_000;
 /** A key with its value, its attributes and its actions. */
 export function Entry(props: { name: Uint8Array; gone: () => void }) {
   const [entry, setEntry] = useState<KeyValue | null | undefined>(undefined);
-  const [tab, setTab] = useState<'value' | 'history'>('value');
+  const [tab, setTab] = useState<'value' | 'history' | 'use'>('value');
   const [isEditing, setEditing] = useState(false);
   const [isDeleting, setDeleting] = useState(false);
   const [latest, setLatest] = useState(-1);
@@ -67,14 +68,19 @@ export function Entry(props: { name: Uint8Array; gone: () => void }) {
         <button type="button" role="tab" aria-selected={tab === 'history'} onClick={() => setTab('history')}>
           {t('entry.history')}
         </button>
+        <button type="button" role="tab" aria-selected={tab === 'use'} onClick={() => setTab('use')}>
+          {t('use.tab')}
+        </button>
         {entry && tab === 'value' && !isEditing && (
           <>
-            <button type="button" class="primary" onClick={() => setEditing(true)}>{t('edit')}</button>
+            <button type="button" class="primary aside" onClick={() => setEditing(true)}>{t('edit')}</button>
             <button type="button" class="danger" onClick={() => setDeleting(true)}>{t('delete')}</button>
           </>
         )}
       </div>
-      {tab === 'history' ? (
+      {tab === 'use' ? (
+        <Use kind="key" name={props.name} />
+      ) : tab === 'history' ? (
         <HistoryView kind="key" name={props.name} version={latest} restored={() => void load()} />
       ) : entry && isEditing ? (
         <Editor
@@ -94,6 +100,7 @@ export function Entry(props: { name: Uint8Array; gone: () => void }) {
           title={t('delete.title')}
           body={t('delete.body', { key: keyText(props.name) })}
           action={t('delete')}
+          deleted={[{ kind: 'key', name: props.name }]}
           run={async () => {
             const outcome = await remove(props.name, entry.modRevision);
             if (!outcome.isDone) throw new Error(t('delete.changed'));

@@ -94,6 +94,7 @@ export function Leases() {
           title={t('leases.revokeTitle', { name: leaseName(selected.id) })}
           body={t('leases.revokeBody', { count: count(selected.keys.length) })}
           action={t('leases.revoke')}
+          deleted={selected.keys.map((name) => ({ kind: 'key', name }))}
           run={async () => {
             await revoke(selected.id);
             await load();

@@ -2,7 +2,7 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import { asText, keyText, prefixEnd } from '../api/bytes';
 import { reason, Refusal } from '../api/gateway';
 import { watch, type KeyEvent } from '../api/kv';
-import { clockTime, count, size, t } from '../text';
+import { count, dateTime, size, t } from '../text';
 
 const KEPT_MAX = 300;
 const SHOWN_CHARS_MAX = 120;
@@ -97,7 +97,7 @@ export function LiveWatch(props: {
         {seen.length === 0 && <li class="quiet">{t(isInForce ? 'watch.none' : 'loading')}</li>}
         {seen.map((event) => (
           <li key={event.number}>
-            <time>{clockTime(event.atMillis)}</time>{' '}
+            <time>{dateTime(event.atMillis)}</time>{' '}
             <span class="number">{count(event.kv.modRevision)}</span>{' '}
             <b>{event.isDelete ? t('watch.delete') : t('watch.put')}</b>{' '}
             <span class="mono">{keyText(event.kv.key)}</span>{' '}

@@ -1,9 +1,11 @@
 import { useState } from 'preact/hooks';
 import { api, type RedisElement, type RedisKeySummary } from '#api';
-import { compareBytes, keyBytes, keyText, textOrHex, toBase64, visible } from '../api/bytes';
+import { compareBytes, fromBase64, keyBytes, keyText, textOrHex, toBase64, visible } from '../api/bytes';
+import { parameters } from '../app/route';
 import { scope } from '../app/scope';
 import { paged, usePages } from '../coordination/usePages';
-import { count, size, t } from '../text';
+import { count, dateTime, size, t } from '../text';
+import { FoldedUse } from '../use/Use';
 
 const STEP = 100;
 const DATABASES = 16;
@@ -14,7 +16,7 @@ function sizeOf(key: RedisKeySummary): string {
 }
 
 function expiryOf(key: RedisKeySummary): string {
-  return key.expiresAtMillis === 0 ? '–' : new Date(key.expiresAtMillis).toLocaleString();
+  return key.expiresAtMillis === 0 ? '–' : dateTime(key.expiresAtMillis);
 }
 
 function Cell(props: { of: Uint8Array }) {
@@ -70,6 +72,7 @@ function Value(props: { database: number; name: Uint8Array }) {
           {found.hasMore && <button type="button" onClick={found.more}>{t('leases.show', { count: STEP })}</button>}
         </>
       )}
+      <FoldedUse kind="redis-key" name={name} />
     </>
   );
 }
@@ -77,8 +80,11 @@ function Value(props: { database: number; name: Uint8Array }) {
 /** The keys that Redis' clients see, and the value of the selected one. */
 export function RedisKeys() {
   const [database, setDatabase] = useState(0);
-  const [prefix, setPrefix] = useState(scope.peek().team && `${scope.peek().team}:`);
-  const [chosen, setChosen] = useState<Uint8Array | null>(null);
+  const [prefix, setPrefix] = useState(
+    parameters.peek().get('prefix') ?? (scope.peek().team && `${scope.peek().team}:`),
+  );
+  const linked = parameters.peek().get('key');
+  const [chosen, setChosen] = useState(linked === null ? null : fromBase64(linked));
   // A prefix makes the member scan the whole database, so such a list is not refreshed.
   const found = usePages(
     (limit, page) => paged(api.redisKeys.list({ database, prefix: keyBytes(prefix), limit, page }), 'keys'),

@@ -5,7 +5,8 @@ import { reason } from '../api/gateway';
 import { address, parameters } from '../app/route';
 import { paged, usePages } from '../coordination/usePages';
 import { Empty } from '../parts/Empty';
-import { count, duration, t } from '../text';
+import { count, dateTime, duration, t } from '../text';
+import { FoldedUse } from '../use/Use';
 import { FoldedHistory } from './HistoryView';
 import { isOfClient, topNode } from './spaces';
 import { ValueView } from './ValueView';
@@ -97,9 +98,9 @@ function aclText({ scheme, id, permissions }: ZnodeAcl): string {
 function rows({ acl, stat, ttlMillis }: Znode): readonly (readonly [string, string])[] {
   return [
     ['cZxid', hexadecimal(stat.czxid)],
-    ['ctime', new Date(stat.ctime).toISOString()],
+    ['ctime', stat.ctime ? dateTime(stat.ctime) : '–'],
     ['mZxid', hexadecimal(stat.mzxid)],
-    ['mtime', new Date(stat.mtime).toISOString()],
+    ['mtime', stat.mtime ? dateTime(stat.mtime) : '–'],
     ['pZxid', hexadecimal(stat.pzxid)],
     ['cversion', String(stat.cversion)],
     ['dataVersion', String(stat.version)],
@@ -143,6 +144,7 @@ function Entry(props: { path: string }) {
         </table>
       )}
       <FoldedHistory kind="znode" name={props.path} restored={() => setRestores(restores + 1)} />
+      <FoldedUse kind="znode" name={props.path} />
     </section>
   );
 }

@@ -3,7 +3,7 @@ import { api } from '#api';
 import { visible } from '../api/bytes';
 import { address } from '../app/route';
 import { usePages } from '../coordination/usePages';
-import { t } from '../text';
+import { t, withDates } from '../text';
 import { term } from '../text/terms';
 
 const STEP = 100;
@@ -53,7 +53,7 @@ export function ObjectTable(props: { resource: string; namespace: string; fieldS
                             <bdi>{visible(cell)}</bdi>
                           </a>
                         )
-                        : <bdi>{visible(cell)}</bdi>}
+                        : <bdi>{withDates(visible(cell))}</bdi>}
                     </td>
                   ))}
                 </tr>

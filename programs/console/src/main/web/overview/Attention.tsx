@@ -1,12 +1,20 @@
+import { useState } from 'preact/hooks';
 import { visible } from '../api/bytes';
 import { findings, type Finding } from '../api/traffic';
 import { address } from '../app/route';
+import { ownTeam, scope } from '../app/scope';
 import { useLatest } from '../parts/useLatest';
+import { WithCode } from '../parts/WithCode';
 import { count, language, t } from '../text';
 import { CHECKS, OTHER_CHECK } from '../text/checks';
 import { deadLettersAddress } from '../topics/MessageTable';
+import { problemsOf, type Problem } from './problems';
 
 const PERIOD_MILLIS = 2_500;
+
+/** What the list shows until the user asks for all. It never leaves out an error or a problem of the user's team. */
+const PROBLEMS_SHOWN = 3;
+const SUBJECTS_SHOWN = 3;
 
 /** Returns the page that shows more about a finding. */
 function linkOf({ check, subject }: Finding): string {
@@ -16,7 +24,7 @@ function linkOf({ check, subject }: Finding): string {
     case 'auth': case 'anonymous': case 'limits':
       return address('access');
     case 'size':
-      return address('health');
+      return address('space');
     case 'instances':
       return address('services', { name: subject });
     case 'datacenter':
@@ -45,25 +53,23 @@ function textOf(finding: Finding): string {
   return language.value === 'zh' ? `：${finding.chineseText}` : `: ${finding.text}`;
 }
 
-/** The member marks commands with backticks. */
-function WithCode(props: { text: string }) {
-  return <>{props.text.split('`').map((part, i) => (i % 2 ? <code key={i}>{part}</code> : part))}</>;
-}
-
-/** One problem, which may concern several members or names. */
-function Problem(props: { of: readonly [Finding, ...Finding[]] }) {
-  const [first] = props.of;
+function Item(props: { of: Problem; isWhole: boolean }) {
+  const [first] = props.of.findings;
+  const shown = props.of.findings.slice(0, props.isWhole ? undefined : SUBJECTS_SHOWN);
+  const left = props.of.findings.length - shown.length;
   const [english, chinese] = CHECKS[first.check] ?? OTHER_CHECK;
   const isChinese = language.value === 'zh';
   return (
     <li class={first.grade === 'FAILED' ? 'failed' : 'warning'} data-check={first.check}>
       <strong>{isChinese ? chinese : english}</strong>
       <span class="grade">{t(first.grade === 'FAILED' ? 'attention.failed' : 'attention.warning')}</span>
-      {props.of.map((each) => (
+      {props.of.isOwn && <span class="mark">{t('attention.own')}</span>}
+      {shown.map((each) => (
         <div key={`${each.subject} ${each.text}`}>
-          <a href={linkOf(each)}><bdi>{subjectOf(each)}</bdi></a>{textOf(each)}
+          <a href={linkOf(each)}><bdi>{subjectOf(each)}</bdi></a><WithCode text={textOf(each)} />
         </div>
       ))}
+      {left > 0 && <div class="quiet">{t('leases.more', { count: count(left) })}</div>}
       {(first.check === 'dead-letters' || first.check === 'transactions') && (
         <div><a href={linkOf(first)}>{t('attention.repair')}</a></div>
       )}
@@ -92,27 +98,34 @@ function NotChecked(props: { of: readonly Finding[] }) {
 export function Attention(props: { subject?: string }) {
   const { value, failure } = useLatest(findings, PERIOD_MILLIS);
   const all = value?.filter((each) => props.subject === undefined || each.subject === props.subject) ?? [];
-  const problems = new Map<string, [Finding, ...Finding[]]>();
-  for (const each of ['FAILED', 'WARNING'].flatMap((grade) => all.filter((found) => found.grade === grade))) {
-    const key = `${each.grade} ${each.check} ${each.advice}`;
-    problems.set(key, [...(problems.get(key) ?? []), each] as [Finding, ...Finding[]]);
-  }
+  const [isWhole, setWhole] = useState(false);
+  const problems = problemsOf(all, scope.value.team, ownTeam.value !== '');
+  const first = problems.filter((each, i) => i < PROBLEMS_SHOWN || each.isOwn || each.findings[0].grade === 'FAILED');
+  const left = problems.length - first.length;
+  const isCut = left > 0 || first.some((each) => each.findings.length > SUBJECTS_SHOWN);
   const passed = all.filter((each) => each.grade === 'OK').length;
   const unknown = all.filter((each) => each.grade === 'UNKNOWN');
   return (
     <section class="panel attention">
       <h2>
         {t('attention.title')}
-        {value && <small class="aside quiet">{t('attention.passed', { count: count(passed) })}</small>}
+        {value && (
+          <small class="aside quiet" data-figure="passed">{t('attention.passed', { count: count(passed) })}</small>
+        )}
       </h2>
       {failure && <p class="failure" role="alert">{failure}</p>}
       {!value && !failure && <p class="quiet">{t('loading')}</p>}
-      {value && !failure && problems.size + unknown.length === 0 && <p class="well good">{t('attention.none')}</p>}
-      {problems.size + unknown.length > 0 && (
-        <ul tabIndex={0}>
-          {[...problems].map(([key, of]) => <Problem key={key} of={of} />)}
+      {value && !failure && problems.length + unknown.length === 0 && <p class="well good">{t('attention.none')}</p>}
+      {problems.length + unknown.length > 0 && (
+        <ul>
+          {(isWhole ? problems : first).map((each) => <Item key={each.key} of={each} isWhole={isWhole} />)}
           {unknown.length > 0 && <NotChecked of={unknown} />}
         </ul>
+      )}
+      {isCut && (
+        <button type="button" class="link" aria-expanded={isWhole} onClick={() => setWhole(!isWhole)}>
+          {t(isWhole ? 'attention.less' : left > 0 ? 'attention.more' : 'attention.all', { count: count(left) })}
+        </button>
       )}
     </section>
   );

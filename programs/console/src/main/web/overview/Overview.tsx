@@ -4,7 +4,7 @@ import { address } from '../app/route';
 import { memberName, picture } from '../app/state';
 import { MigrationHint } from '../migrations/MigrationHint';
 import { useLatest } from '../parts/useLatest';
-import { clockTime, count, rate, t } from '../text';
+import { count, dateTime, rate, t } from '../text';
 import { Attention } from './Attention';
 import { AFTER_CHANGE_SECONDS, around, BEFORE_CHANGE_SECONDS, sum } from './figures';
 import { Protocols } from './Protocols';
@@ -44,12 +44,17 @@ function Totals(props: { traffic: Traffic }) {
       <Members />
       <div>
         <dt>{t('overview.on')}</dt>
-        <dd>{protocols.filter((each) => each.members.length > 0).length} <small>/ {protocols.length}</small></dd>
+        <dd data-figure="protocols">
+          {protocols.filter((each) => each.members.length > 0).length} <small>/ {protocols.length}</small>
+        </dd>
       </div>
-      <div><dt>{t('overview.rate')}</dt><dd>{rate(sum(protocols.map((each) => each.requestsPerSecond)))}</dd></div>
+      <div>
+        <dt>{t('overview.rate')}</dt>
+        <dd data-figure="rate">{rate(sum(protocols.map((each) => each.requestsPerSecond)))}</dd>
+      </div>
       <div title={t('overview.errorsTitle')}>
         <dt>{t('overview.errors')}</dt>
-        <dd class={errors > 0 ? 'bad' : 'good'}>{count(errors)}</dd>
+        <dd class={errors > 0 ? 'bad' : 'good'} data-figure="errors">{count(errors)}</dd>
       </div>
     </dl>
   );
@@ -61,16 +66,16 @@ function Failover(props: { traffic: Traffic }) {
   const counts = change && around(props.traffic, change);
   if (!change || !counts) return null;
   const values = {
-    from: memberName(change.from), to: memberName(change.to), time: clockTime(change.atMillis),
+    from: memberName(change.from), to: memberName(change.to), time: dateTime(change.atMillis),
     requests: count(counts.requests), errors: count(counts.errors),
     before: BEFORE_CHANGE_SECONDS, after: AFTER_CHANGE_SECONDS,
   };
   return (
     <p class={`failover ${counts.errors > 0 ? 'failed' : ''}`}>
-      <strong>
+      <strong data-figure="failover">
         {t('failover.title', values)} {t(counts.errors > 0 ? 'failover.errors' : 'failover.noErrors', values)}
       </strong>{' '}
-      <span class="quiet">
+      <span class="quiet" data-figure="failover requests">
         {t('failover.counted', values)} {props.traffic.silent.includes(values.from) && t('failover.uncounted', values)}
       </span>
     </p>

@@ -87,11 +87,11 @@ function Row(props: { of: ProtocolSum; span: number; isOpen: boolean; toggle: ()
           <span class={`swatch series-${colourOf(of.name)}`} />{titleOf(of.name)}
         </button>
       </td>
-      <td class="mono optional">{short(here.addresses)}</td>
-      <td class="number" data-test="connections">{count(of.connections)}</td>
-      <td class="number" data-test="rate">{rate(of.requestsPerSecond)}</td>
+      <td class="mono optional" data-figure={`address ${of.name}`}>{short(here.addresses)}</td>
+      <td class="number" data-figure={`connections ${of.name}`}>{count(of.connections)}</td>
+      <td class="number" data-figure={`rate ${of.name}`}>{rate(of.requestsPerSecond)}</td>
       <td class="optional"><Sparkline of={of} span={props.span} /></td>
-      <td class={`number ${errors > 0 ? 'bad' : 'quiet'}`} data-test="errors">{count(errors)}</td>
+      <td class={`number ${errors > 0 ? 'bad' : 'quiet'}`} data-figure={`errors ${of.name}`}>{count(errors)}</td>
     </tr>
   );
 }

@@ -42,7 +42,9 @@ export function TrafficChart(props: { traffic: Traffic }) {
     <section class="panel traffic">
       <h2>{t('overview.chart')}</h2>
       <div class="figure">
-        <div class="y">{[top, top / 2, 0].map((each) => <span key={each}>{count(each)}</span>)}</div>
+        <div class="y">
+          {[1, 0.5, 0].map((each) => <span key={each} data-figure={`axis ${each}`}>{count(each * top)}</span>)}
+        </div>
         <div class="area">
           <svg viewBox={`0 0 ${span - 1} 100`} preserveAspectRatio="none" role="img" aria-label={t('overview.chart')}>
             <path class="grid" d={`M0 0H${span}M0 50H${span}M0 100H${span}`} />
@@ -69,7 +71,9 @@ export function TrafficChart(props: { traffic: Traffic }) {
           })}
         </div>
         <div class="x">
-          {[1, 0.5, 0].map((each) => <span key={each}>{clockTime(traffic.now - each * span * 1_000)}</span>)}
+          {[1, 0.5, 0].map((each) => (
+            <span key={each} data-figure={`time ${each}`}>{clockTime(traffic.now - each * span * 1_000)}</span>
+          ))}
         </div>
       </div>
     </section>

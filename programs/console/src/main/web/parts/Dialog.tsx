@@ -2,6 +2,7 @@ import type { ComponentChildren } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { reason } from '../api/gateway';
 import { t } from '../text';
+import { RecentUse, type Subject } from '../use/Use';
 
 /** A modal dialog; Escape closes it. */
 export function Dialog(props: { title: string; close: () => void; wide?: boolean; children: ComponentChildren }) {
@@ -31,19 +32,22 @@ export function Dialog(props: { title: string; close: () => void; wide?: boolean
  * Asks for confirmation of an action that cannot be undone.
  *
  * @param word must be typed first, if given
+ * @param deleted the names that the action deletes. The dialog first checks whether they were used recently
  */
 export function Confirm(props: {
   title: string;
   body: string;
   action: string;
   word?: string;
+  deleted?: readonly Subject[];
   run: () => Promise<void>;
   close: () => void;
 }) {
   const [typed, setTyped] = useState('');
   const [failure, setFailure] = useState('');
   const [isBusy, setBusy] = useState(false);
-  const isReady = !props.word || typed === props.word;
+  const [isChecked, setChecked] = useState(!props.deleted?.length);
+  const isReady = isChecked && (!props.word || typed === props.word);
   async function run(event: Event): Promise<void> {
     event.preventDefault();
     if (!isReady || isBusy) return;
@@ -61,6 +65,7 @@ export function Confirm(props: {
     <Dialog title={props.title} close={props.close}>
       <form onSubmit={(event) => void run(event)}>
         <p>{props.body}</p>
+        {!!props.deleted?.length && <RecentUse of={props.deleted} checked={() => setChecked(true)} />}
         {props.word && (
           <label>
             {t('confirm.type', { word: props.word })}

@@ -10,8 +10,8 @@ interface Latest<T> {
   readonly isDenied: boolean;
 }
 
-/** Loads something again and again, unless the user lacks the permission. */
-export function useLatest<T>(load: () => Promise<T>, millis: number): Latest<T> {
+/** Loads something again and again, unless the user lacks the permission. A change of `what` loads at once. */
+export function useLatest<T>(load: () => Promise<T>, millis: number, what = ''): Latest<T> {
   const [latest, setLatest] = useState<Latest<T>>({ failure: '', isDenied: false });
   useRefresh(async (isOver) => {
     try {
@@ -23,6 +23,6 @@ export function useLatest<T>(load: () => Promise<T>, millis: number): Latest<T> 
       if (!isOver()) setLatest((was) => ({ ...was, failure: reason(error), isDenied }));
       return !isDenied;
     }
-  }, millis, []);
+  }, millis, [what]);
   return latest;
 }

@@ -10,7 +10,7 @@ import { Confirm } from '../parts/Dialog';
 import { useRefresh } from '../parts/useRefresh';
 import { count, t } from '../text';
 import { AdjustDialog, EXACT_WEIGHT, weightOf } from './AdjustDialog';
-import { Subscribers } from './Subscribers';
+import { Removed } from './Removed';
 
 const FOLLOW_MILLIS = 1_000;
 const STEP = 200;
@@ -171,13 +171,14 @@ export function Instances(props: { service: string }) {
       {found && found.instances.length > shown && (
         <button type="button" onClick={() => setShown(shown + STEP)}>{t('leases.show', { count: STEP })}</button>
       )}
-      <Subscribers service={props.service} />
+      {found && <Removed service={props.service} present={found.instances} restored={() => load(() => false)} />}
       {edited && <AdjustDialog of={edited} done={() => load(() => false)} close={() => setEdited(null)} />}
       {planned && (
         <Confirm
           title={t(`${planned.action}Instance.title`, { name: visible(planned.on.name) })}
           body={t(`${planned.action}Instance.body`)}
           action={t(`services.${planned.action}`)}
+          deleted={planned.action === 'remove' ? [{ kind: 'service', name: props.service }] : []}
           run={() => change(run(planned))}
           close={() => setPlanned(null)}
         />

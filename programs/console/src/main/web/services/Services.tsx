@@ -8,6 +8,7 @@ import { usePages, type Page } from '../coordination/usePages';
 import { FoldedHistory } from '../keys/HistoryView';
 import { Empty } from '../parts/Empty';
 import { count, t } from '../text';
+import { UsePanel } from '../use/Use';
 import { Agents } from './Agents';
 import { Datacenters } from './Datacenters';
 import { Instances } from './Instances';
@@ -98,6 +99,7 @@ export function Services() {
         {found.hasMore && <button type="button" onClick={found.more}>{t('leases.show', { count: STEP })}</button>}
       </section>
       {chosen && <Instances key={chosen} service={chosen} />}
+      {chosen && <UsePanel key={`use ${chosen}`} kind="service" name={chosen} />}
       {chosen && <section class="panel"><FoldedHistory key={chosen} kind="service" name={chosen} /></section>}
       <Datacenters />
       <Agents />

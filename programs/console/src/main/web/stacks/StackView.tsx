@@ -5,7 +5,7 @@ import { address } from '../app/route';
 import { Age } from '../parts/Age';
 import { Confirm } from '../parts/Dialog';
 import { useLatest } from '../parts/useLatest';
-import { count, duration, size, t } from '../text';
+import { count, dateTime, duration, size, t } from '../text';
 import { type Action, Client, isInterrupted, PlanText } from './parts';
 import { RunGraph } from './RunGraph';
 import { Events, Versions } from './StackHistory';
@@ -31,7 +31,7 @@ function Lock({ of, ask }: Part) {
           {t('stacks.lockedBy')} <Client of={lock} /> <Age millis={lock.sinceMillis} />{' '}
           <span class="quiet">
             <span class="mono">{visible(lock.id)}</span> {visible(lock.address)}{' '}
-            {lock.expiresAtMillis > 0 && t('stacks.expires', { time: new Date(lock.expiresAtMillis).toLocaleString() })}
+            {lock.expiresAtMillis > 0 && t('stacks.expires', { time: dateTime(lock.expiresAtMillis) })}
           </span>{' '}
           <button type="button" class="danger" onClick={unlock}>{t('stacks.unlock')}</button>
         </p>

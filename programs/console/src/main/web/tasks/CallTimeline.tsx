@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks';
 import { visible } from '../api/bytes';
 import { second } from '../parts/Age';
-import { clockTime, duration, t } from '../text';
+import { dateTime, duration, t } from '../text';
 import { processName, type Call, type View } from './names';
 
 const COLOURS = 12;
@@ -64,7 +64,7 @@ export function CallTimeline({ view, calls: latest }: { view: View; calls: reado
       {calls.length > 0 && (
         <p class="task-legend">
           {names.map((name) => <span key={name} class={`mono ${colour(name)}`}><bdi>{visible(name)}</bdi></span>)}
-          <small class="aside quiet">{clockTime(from / 1_000)} + {duration(span / 1e6)}</small>
+          <small class="aside quiet">{dateTime(from / 1_000)} + {duration(span / 1e6)}</small>
         </p>
       )}
       {[...(chosen ? [chosen] : []), ...calls.filter((call) => isBad(call) && call !== chosen).slice(0, FAILURES_SHOWN)]
@@ -72,7 +72,7 @@ export function CallTimeline({ view, calls: latest }: { view: View; calls: reado
           <p key={index} class={`mono ${isBad(call) ? 'bad' : ''}`}>
             <bdi>
               {visible(t('tasks.call', {
-                time: clockTime(call.startMicros / 1_000),
+                time: dateTime(call.startMicros / 1_000),
                 name: call.name,
                 state: call.state,
                 duration: duration((endOf(call) - call.startMicros) / 1e6),

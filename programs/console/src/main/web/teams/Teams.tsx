@@ -7,6 +7,7 @@ import { scope } from '../app/scope';
 import { AuditRows } from '../audit/Audit';
 import { Empty } from '../parts/Empty';
 import { useLatest } from '../parts/useLatest';
+import { WithCode } from '../parts/WithCode';
 import { count, language, size, t } from '../text';
 import { FEATURES_ZH, PROTOCOLS_ZH } from '../text/teams';
 
@@ -113,7 +114,7 @@ function Areas({ team, isProtocol }: { team: TeamDetails; isProtocol: boolean })
           {team.areas.filter((area) => area.isProtocol === isProtocol).map((area) => (
             <tr key={area.name} title={area.keys.join('\n')}>
               <td>{isProtocol ? titleOf(area.name) : area.name}</td>
-              <td>{description(area, team.name)}</td>
+              <td><WithCode text={description(area, team.name)} /></td>
             </tr>
           ))}
         </tbody>

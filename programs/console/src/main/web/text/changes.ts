@@ -37,6 +37,12 @@ export const changesEn = {
   'history.restore': 'Restore',
   'history.restoreTitle': 'Restore this value?',
   'history.restoreBody': '{name} gets the value of revision {revision} again. Clients see this as a new change.',
+  'changes.routine': 'Routine writes',
+  'changes.folded': '{count} routine writes are summed up below',
+  'changes.last': 'Last change',
+  'changes.unread': 'The period has more changes than were read: {kinds}. A filter reaches further back.',
+  'changes.backTo': '{kind} back to {time}',
+  'changes.readOlder': 'Read older changes',
 };
 
 export const changesZh: Record<keyof typeof changesEn, string> = {
@@ -76,4 +82,10 @@ export const changesZh: Record<keyof typeof changesEn, string> = {
   'history.restore': '恢复',
   'history.restoreTitle': '恢复此值？',
   'history.restoreBody': '{name} 将恢复为修订号 {revision} 的值。客户端会将其视为一次新的变更。',
+  'changes.routine': '例行写入',
+  'changes.folded': '{count} 次例行写入已汇总在下方',
+  'changes.last': '最近一次变更',
+  'changes.unread': '该时间范围内还有未读取的变更：{kinds}。使用过滤条件可以查得更早。',
+  'changes.backTo': '{kind}已读到 {time}',
+  'changes.readOlder': '读取更早的变更',
 };

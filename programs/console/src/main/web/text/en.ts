@@ -18,6 +18,7 @@ import { changesEn } from './changes';
 import { teamsEn } from './teams';
 import { topicsEn } from './topics';
 import { transactionsEn } from './transactions';
+import { useEn } from './use';
 
 export const en = {
   ...coordinationEn,
@@ -40,11 +41,12 @@ export const en = {
   ...teamsEn,
   ...changesEn,
   ...topicsEn,
+  ...useEn,
   'nav.label': 'Pages',
   'nav.cluster': 'Cluster',
   'nav.keys': 'Keys',
   'nav.leases': 'Leases',
-  'nav.coordination': 'Coordination',
+  'nav.coordination': 'Locks',
   'nav.services': 'Services',
   'nav.configs': 'Configuration',
   'nav.transactions': 'Transactions',
@@ -70,8 +72,9 @@ export const en = {
   edit: 'Edit',
   delete: 'Delete',
   unknown: 'unknown',
+  ago: '({time} ago)',
   'confirm.type': 'Type {word} to continue',
-  'trouble.title': 'This member does not respond since',
+  'trouble.title': 'This member has not responded since',
   'trouble.others': 'The data shown is from before. Open another member:',
 
   'summary.leader': 'Leader',
@@ -79,7 +82,7 @@ export const en = {
   'summary.term': 'Term',
   'summary.answering': 'Voters responding',
   'summary.spare': 'Fault tolerance',
-  'summary.mayLose': 'tolerates {count} more failure(s)',
+  'summary.mayLose': 'tolerates {count} more {count|failure|failures}',
   'summary.noMajority': 'no majority: writes are blocked',
   'summary.revision': 'Revision',
   'ring.title': 'Members and links',
@@ -176,7 +179,7 @@ export const en = {
   'merge.theirs': 'Their change',
   'merge.mine': 'Your change',
   'merge.clean': 'Merged value',
-  'merge.conflicts': 'Merged value with {count} conflict(s)',
+  'merge.conflicts': 'Merged value with {count} {count|conflict|conflicts}',
   'merge.marks': 'The text still contains conflict markers (<<<<<<< ======= >>>>>>>).',
   'merge.binary': 'The value is not text: choose one of the two.',
   'merge.takeTheirs': 'Keep theirs',
@@ -193,7 +196,7 @@ export const en = {
   'new.exists': 'This key exists already.',
   'watch.title': 'Changes under {prefix}',
   'watch.everything': 'everything',
-  'watch.seen': '{count} change(s)',
+  'watch.seen': '{count} {count|change|changes}',
   'watch.pause': 'Pause',
   'watch.none': 'Waiting for changes …',
   'watch.put': 'put',
@@ -211,7 +214,7 @@ export const en = {
   'leases.show': 'Show {count} more',
   'leases.revoke': 'Revoke',
   'leases.revokeTitle': 'Revoke lease {name}?',
-  'leases.revokeBody': '{count} key(s) are deleted at once.',
+  'leases.revokeBody': '{count} {count|key is|keys are} deleted at once.',
 
   'health.member': 'Member',
   'health.silent': 'No metrics since',
@@ -248,7 +251,7 @@ export const en = {
   'health.db': 'Size of the data',
   'health.inUse': 'keys and values',
   'health.files': 'files',
-  'fact.keys': 'Keys',
+  'fact.keys': 'Keys of etcd',
   'fact.watchers': 'Watchers',
   'fact.slowWatchers': 'Slow watchers',
   'fact.leases': 'Leases',
@@ -260,7 +263,8 @@ export const en = {
   'fact.memory': 'Memory',
   'fact.disk': 'Disk free',
   'fact.up': 'Uptime',
-  'fact.certificate': 'Certificates expire in',
+  'fact.certificate': 'First certificate expires in',
+  'fact.expired': 'A certificate has been expired for',
 
   'access.title': 'Access',
   'access.on': 'Access is checked: clients must log in, and roles define their permissions.',
@@ -295,7 +299,7 @@ export const en = {
   'roles.kind': 'Operation',
   'roles.key': 'Key or prefix',
   'roles.range': 'Range',
-  'roles.count': '{count} permissions',
+  'roles.count': '{count} {count|permission|permissions}',
   'roles.revoke': 'Revoke this permission',
   'roles.deleteTitle': 'Delete role {name}?',
   'roles.deleteBody': 'Users with this role lose its permissions.',

@@ -20,11 +20,18 @@ effect(() => {
   localStorage.setItem(KEPT, language.value);
 });
 
-/** @param values replace the placeholders, such as `{name}` */
+const PLACEHOLDER = /\{(\w+)(?:\|([^|}]*)\|([^|}]*))?\}/g;
+
+/**
+ * @param values replace the placeholders, such as `{name}`. A placeholder such as `{count|key|keys}` becomes its first
+ *     wording if the value is 1, and otherwise its second.
+ */
 export function t(text: Text, values: Record<string, string | number> = {}): string {
-  return words.value[text].replace(/\{(\w+)\}/g, (all, name: string) =>
-    name in values ? String(values[name]) : all,
-  );
+  return words.value[text].replace(PLACEHOLDER, (all, name: string, one?: string, many = '') => {
+    if (!(name in values)) return all;
+    const value = String(values[name]);
+    return one === undefined ? value : value === '1' ? one : String(many);
+  });
 }
 
 export function count(value: number): string {
@@ -33,6 +40,7 @@ export function count(value: number): string {
 
 /** Formats a number of events per second. */
 export function rate(value: number): string {
+  if (value > 0 && value < 0.05) return '< 0.1';
   return value < 10 && value > 0 ? value.toFixed(1) : count(Math.round(value));
 }
 
@@ -54,13 +62,28 @@ export function duration(seconds: number): string {
   if (seconds === 0) return '0 s';
   if (seconds < 0.001) return `${(seconds * 1e6).toFixed(0)} µs`;
   if (seconds < 1) return `${(seconds * 1e3).toFixed(seconds < 0.01 ? 2 : 0)} ms`;
-  if (seconds < 60) return `${seconds.toFixed(seconds < 10 ? 1 : 0)} s`;
-  if (seconds < 3600) return `${Math.floor(seconds / 60)} min ${Math.floor(seconds % 60)} s`;
-  if (seconds < 86_400) return `${Math.floor(seconds / 3600)} h ${Math.floor((seconds % 3600) / 60)} min`;
-  return `${Math.floor(seconds / 86_400)} d ${Math.floor((seconds % 86_400) / 3600)} h`;
+  if (seconds < 60) return `${Number(seconds.toFixed(seconds < 10 ? 1 : 0))} s`;
+  if (seconds < 3600) return inTwoUnits(seconds, 60, 'min', 's');
+  return seconds < 86_400 ? inTwoUnits(seconds / 60, 60, 'h', 'min') : inTwoUnits(seconds / 3600, 24, 'd', 'h');
 }
 
-/** The time of day, with seconds. */
+/** Formats an amount of a small unit, of which `ratio` make a large one: `2 h 5 min`, or `2 h` if that is exact. */
+function inTwoUnits(amount: number, ratio: number, large: string, small: string): string {
+  const whole = `${Math.floor(amount / ratio)} ${large}`;
+  return amount % ratio === 0 ? whole : `${whole} ${Math.floor(amount % ratio)} ${small}`;
+}
+
+/** The console's one format of a moment, in both languages: `2027-01-04 21:19:14`, in the browser's time zone. */
+export function dateTime(millis: number): string {
+  return new Date(millis).toLocaleString('sv-SE');
+}
+
+/** Shows the dates in a text of a member, which are in ISO 8601, in the console's format. */
+export function withDates(text: string): string {
+  return text.replace(/\b\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z/g, (iso) => dateTime(Date.parse(iso)));
+}
+
+/** The time of day of `dateTime`, for the axes of charts. */
 export function clockTime(millis: number): string {
-  return new Date(millis).toLocaleTimeString('en-GB');
+  return dateTime(millis).slice(-'00:00:00'.length);
 }

@@ -29,11 +29,12 @@ export const overviewEn = {
   'failover.title': '{to} took over from {from} as the leader at {time}.',
   'failover.noErrors': 'No request failed.',
   'failover.errors': 'Requests that failed: {errors}.',
-  'failover.counted': 'The members counted {requests} requests from {before} s before to {after} s after.',
+  'failover.counted':
+    'The members counted {requests} {requests|request|requests} from {before} s before to {after} s after.',
   'failover.uncounted': 'Clients of {from} lost their connections, which is not counted.',
   'attention.title': 'Needs attention',
   'attention.none': 'Nothing needs attention.',
-  'attention.passed': '{count} checks passed',
+  'attention.passed': '{count} {count|check|checks} passed',
   'attention.unknown': 'Not checked',
   'attention.repair': 'See the cause and repair it here',
   'attention.next': 'Next:',
@@ -63,6 +64,11 @@ export const overviewEn = {
   'search.transaction': 'Transactions',
   'search.user': 'Users',
   'search.role': 'Roles',
+  'nav.more': 'More ({count})',
+  'attention.own': 'your team',
+  'attention.more': 'Show {count} more {count|warning|warnings}',
+  'attention.all': 'Show all names',
+  'attention.less': 'Show less',
 };
 
 export const overviewZh: Record<keyof typeof overviewEn, string> = {
@@ -128,4 +134,9 @@ export const overviewZh: Record<keyof typeof overviewEn, string> = {
   'search.transaction': '事务',
   'search.user': '用户',
   'search.role': '角色',
+  'nav.more': '更多（{count}）',
+  'attention.own': '你的团队',
+  'attention.more': '显示其余 {count} 条警告',
+  'attention.all': '显示全部名称',
+  'attention.less': '收起',
 };

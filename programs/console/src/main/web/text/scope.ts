@@ -13,8 +13,8 @@ export const scopeEn = {
   'scope.new': 'Start the environment {name}',
   'scope.close': 'Close',
   'scope.explanation':
-    'An environment is a namespace in Nacos. It filters Configuration and Services. A team also filters Keys, ' +
-    'Coordination, Topics, Transactions, Kubernetes and Stacks.',
+    'An environment is a namespace in Nacos. It filters Configuration and Services. A team also filters most ' +
+    'other pages.',
 };
 
 export const scopeZh: Record<keyof typeof scopeEn, string> = {
@@ -29,5 +29,5 @@ export const scopeZh: Record<keyof typeof scopeEn, string> = {
   'scope.more': '还有更多，请输入名称的一部分。',
   'scope.new': '新建环境 {name}',
   'scope.close': '关闭',
-  'scope.explanation': '环境即 Nacos 的命名空间，用于过滤配置和服务。团队还会过滤键值、协调、消息、事务、Kubernetes 和资源栈。',
+  'scope.explanation': '环境即 Nacos 的命名空间，用于过滤配置和服务。团队还会过滤其他大多数页面。',
 };

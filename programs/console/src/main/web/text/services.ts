@@ -28,10 +28,6 @@ export const servicesEn = {
   'instance.PASSING': 'passing',
   'instance.WARNING': 'warning',
   'instance.CRITICAL': 'critical',
-  'subscribers.title': 'Subscribers: {count}',
-  'subscribers.none': 'No client subscribes to this service. Clients of Consul and DNS ask for it each time.',
-  'subscribers.client': 'Client',
-  'subscribers.denied': '{name} may not see the subscribers: this needs the role root.',
   'datacenters.title': 'Other data centres',
   'datacenters.name': 'Data centre',
   'datacenters.current': 'current',
@@ -41,7 +37,7 @@ export const servicesEn = {
   'datacenters.roundTrip': 'Round trip',
   'agents.title': 'Agents',
   'agents.ring': 'The agents on a circle, coloured by health; the table has the same data',
-  'agents.count': '{count} agent(s)',
+  'agents.count': '{count} {count|agent|agents}',
   'agents.node': 'Node',
   'agents.instances': 'Instances',
   'drainInstance.title': 'Drain {name}?',
@@ -65,6 +61,10 @@ export const servicesEn = {
   'services.reset': 'Reset',
   'resetInstance.title': 'Reset {name}?',
   'resetInstance.body': 'The instance gets the weight and the labels that its program has registered.',
+  'services.removed': 'Removed last',
+  'restoreInstance.title': 'Restore {name}?',
+  'restoreInstance.body':
+    'The instance is registered again, with its last address, labels and health checks. Clients may call it at once.',
 };
 
 export const servicesZh: Record<keyof typeof servicesEn, string> = {
@@ -95,10 +95,6 @@ export const servicesZh: Record<keyof typeof servicesEn, string> = {
   'instance.PASSING': '正常',
   'instance.WARNING': '警告',
   'instance.CRITICAL': '异常',
-  'subscribers.title': '订阅者：{count}',
-  'subscribers.none': '没有客户端订阅此服务。Consul 和 DNS 的客户端每次查询。',
-  'subscribers.client': '客户端',
-  'subscribers.denied': '{name} 不能查看订阅者：需要 root 角色。',
   'datacenters.title': '其他数据中心',
   'datacenters.name': '数据中心',
   'datacenters.current': '最新',
@@ -130,4 +126,7 @@ export const servicesZh: Record<keyof typeof servicesEn, string> = {
   'services.reset': '重置',
   'resetInstance.title': '重置 {name}？',
   'resetInstance.body': '实例将恢复为其程序注册的权重和标签。',
+  'services.removed': '最近移除',
+  'restoreInstance.title': '恢复 {name}？',
+  'restoreInstance.body': '实例将以其最后的地址、标签和健康检查重新注册，客户端可能立即开始调用它。',
 };

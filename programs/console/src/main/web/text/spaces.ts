@@ -23,7 +23,7 @@ export const spacesEn = {
   'space.redis': 'Redis',
   'redis.none': 'This database has no keys. Clients of Redis create them.',
   'redis.type': 'Type',
-  'redis.elements': '{count} element(s)',
+  'redis.elements': '{count} {count|element|elements}',
   'redis.index': 'Index',
   'redis.field': 'Field',
   'redis.member': 'Member',

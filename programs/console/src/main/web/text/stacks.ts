@@ -14,7 +14,7 @@ export const stacksEn = {
   'stacks.toApprove': 'Plans to approve',
   'stacks.unwatched': 'not checked',
   'stacks.checkFailed': 'the check fails',
-  'stacks.differing': '{count} resource(s) differ',
+  'stacks.differing': '{count} {count|resource differs|resources differ}',
   'stacks.since': 'since',
   'stacks.noDrift': 'no drift',
   'stacks.checkedBy': 'checked by {agent}',

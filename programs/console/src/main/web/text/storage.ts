@@ -12,6 +12,7 @@ export const storageEn = {
   'storage.disk': 'At the present rate, the disk is full in {time}.',
   'storage.users': 'The largest users, over all features: {users}.',
   'storage.note': 'Old versions count against the quota only for etcd’s keys. A time appears only for lasting growth.',
+  'storage.byPrefix': 'By prefix',
 };
 
 export const storageZh: Record<keyof typeof storageEn, string> = {
@@ -26,4 +27,5 @@ export const storageZh: Record<keyof typeof storageEn, string> = {
   'storage.disk': '按当前速度，磁盘将在 {time} 后写满。',
   'storage.users': '占用最多的用户（所有功能合计）：{users}。',
   'storage.note': '只有 etcd 键的历史版本计入配额。仅在持续增长时才显示预计时间。',
+  'storage.byPrefix': '按前缀查看',
 };

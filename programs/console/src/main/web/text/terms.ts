@@ -16,6 +16,12 @@ const TERMS: ReadonlyMap<string, string> = new Map(Object.entries({
   BAD_CONFIGURATION: '成员配置无效',
 }));
 
+const REASONS: readonly (readonly [RegExp, string])[] = [
+  [/^the member (\S+) started$/, '成员 $1 启动'],
+  [/^the member (\S+) was removed$/, '成员 $1 被移除'],
+  [/^the member (\S+) dropped older records to save memory$/, '成员 $1 为节省内存丢弃了更早的记录'],
+];
+
 export function term(english: string): string {
   return (language.value === 'zh' && TERMS.get(english)) || english;
 }
@@ -26,4 +32,10 @@ export function labNote(english: string): string {
   return english
     .replace(/^(\w+) in term (\d+)$/, (_, role: string, number: string) => `在任期 ${number} 成为${term(role)}`)
     .replace(/^refused: (\w+)$/, (_, reason: string) => `已拒绝：${term(reason)}`);
+}
+
+/** Translates the reason why a view of use reaches no further back. */
+export function coverageReason(english: string): string {
+  if (language.value !== 'zh') return english;
+  return REASONS.reduce((text, [pattern, chinese]) => text.replace(pattern, chinese), english);
 }

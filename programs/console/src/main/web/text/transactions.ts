@@ -21,7 +21,7 @@ export const transactionsEn = {
   'transactions.now': 'now',
   'transactions.answer': 'Last response',
   'transactions.locks': 'Locks {names}',
-  'transactions.checked': 'Asked {target} {count} time(s) whether it has committed',
+  'transactions.checked': 'Asked {target} {count} {count|time|times} whether it has committed',
   'transactions.deadline': 'Has time until {time}',
   'transactions.retry': 'Retry now',
   'transactions.commit': 'Commit',
@@ -59,7 +59,8 @@ export const transactionsEn = {
   'branch.BRANCH_SKIPPED': 'nothing to do',
   'branch.BRANCH_RESOLVED': 'finished by hand',
   'transaction.TRANSACTION_STATE_UNSPECIFIED': 'unknown',
-  'transactions.policy': 'A failed call is repeated after {first} to {most}. It is stuck after {count} failure(s).',
+  'transactions.policy':
+    'A failed call is repeated after {first} to {most}. It is stuck after {count} {count|failure|failures}.',
   'transactions.took': 'Duration',
   'outcomes.title': 'Outcomes',
   'outcomes.span': 'Time span',

@@ -19,6 +19,7 @@ import { changesZh } from './changes';
 import { teamsZh } from './teams';
 import { topicsZh } from './topics';
 import { transactionsZh } from './transactions';
+import { useZh } from './use';
 
 export const zh: Record<keyof typeof en, string> = {
   ...coordinationZh,
@@ -41,11 +42,12 @@ export const zh: Record<keyof typeof en, string> = {
   ...teamsZh,
   ...changesZh,
   ...topicsZh,
+  ...useZh,
   'nav.label': '页面',
   'nav.cluster': '集群',
   'nav.keys': '键值',
   'nav.leases': '租约',
-  'nav.coordination': '协调',
+  'nav.coordination': '锁',
   'nav.services': '服务',
   'nav.configs': '配置',
   'nav.transactions': '事务',
@@ -71,6 +73,7 @@ export const zh: Record<keyof typeof en, string> = {
   edit: '编辑',
   delete: '删除',
   unknown: '未知',
+  ago: '（{time}前）',
   'confirm.type': '输入 {word} 以继续',
   'trouble.title': '此成员无应答，始于',
   'trouble.others': '显示的是之前的状态。可从其他成员查看：',
@@ -244,7 +247,7 @@ export const zh: Record<keyof typeof en, string> = {
   'health.db': '数据大小',
   'health.inUse': '键和值',
   'health.files': '文件',
-  'fact.keys': '键',
+  'fact.keys': 'etcd 的键',
   'fact.watchers': '监视者',
   'fact.slowWatchers': '慢监视者',
   'fact.leases': '租约',
@@ -256,7 +259,8 @@ export const zh: Record<keyof typeof en, string> = {
   'fact.memory': '内存',
   'fact.disk': '磁盘剩余',
   'fact.up': '已运行',
-  'fact.certificate': '证书剩余有效期',
+  'fact.certificate': '距首个证书到期',
+  'fact.expired': '有证书已过期',
 
   'access.title': '权限',
   'access.on': '权限检查已开启：客户端须登录，权限由角色决定。',

@@ -8,7 +8,7 @@ import { Confirm, Dialog } from '../parts/Dialog';
 import { useLoaded } from '../parts/useLoaded';
 import { count, t } from '../text';
 
-const BODY_LENGTH = 200;
+export const BODY_LENGTH = 200;
 const SELECTED_MAX = 100;
 const DEAD_LETTERS = '.dead-letters';
 
@@ -25,7 +25,7 @@ export function deadLettersAddress(group: string): string {
   return address('topics', { name: group + DEAD_LETTERS });
 }
 
-function details(of: TopicMessage): string {
+export function details(of: TopicMessage): string {
   const properties = Object.entries(of.properties).map(([name, value]) => `${name}=${value}`);
   return [of.orderKey, of.tag, of.id, ...of.keys, ...properties].filter((each) => each !== '').join(', ');
 }

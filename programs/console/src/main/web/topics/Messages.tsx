@@ -9,6 +9,7 @@ import { useRefresh } from '../parts/useRefresh';
 import { Empty } from '../parts/Empty';
 import { t } from '../text';
 import { groupOfDeadLetters, MessageTable } from './MessageTable';
+import { SendDialog } from './SendDialog';
 
 const STEP = 20;
 const FOLLOW_MILLIS = 2_000;
@@ -58,7 +59,7 @@ function AddQueues(props: { of: Topic; done: () => Promise<void>; close: () => v
 }
 
 /** The messages of a topic, or those with a key or an id. Reading them takes them from no consumer. */
-export function Messages(props: { of: TopicDescription; changed: () => Promise<void> }) {
+export function Messages(props: { of: TopicDescription; changed: () => Promise<void>; deleted: () => void }) {
   const of = props.of.topic;
   const group = groupOfDeadLetters(of.name);
   const [first] = props.of.queues;
@@ -71,7 +72,9 @@ export function Messages(props: { of: TopicDescription; changed: () => Promise<v
   const [by, setBy] = useState<'key' | 'id'>('key');
   const [text, setText] = useState('');
   const [search, setSearch] = useState({ by, text, number: 0 });
-  const [isGrowing, setGrowing] = useState(false);
+  const [dialog, setDialog] = useState<'send' | 'grow' | 'delete' | null>(null);
+  const [outcome, setOutcome] = useState('');
+  const close = (): void => setDialog(null);
   const canGrow = of.queues < QUEUES_MAX && !/^%RETRY%|\.dead-letters$/.test(of.name);
   function find(event: Event): void {
     event.preventDefault();
@@ -81,15 +84,22 @@ export function Messages(props: { of: TopicDescription; changed: () => Promise<v
     <section class="panel" data-test="messages">
       <h2>
         <bdi class="mono key-name">{visible(of.name)}</bdi>
-        {canGrow && (
-          <button type="button" class="aside" onClick={() => setGrowing(true)}>{t('topics.addQueues')}</button>
-        )}
-        {group && first && first.sizeBytes > 0 && (
-          <button type="button" class="aside danger" onClick={() => setDiscardBefore(first.nextOffset)}>
-            {t('dead.discardAll')}
-          </button>
-        )}
+        <span class="buttons">
+          {!group && of.type !== 'TRANSACTIONAL' && (
+            <button type="button" onClick={() => setDialog('send')}>{t('send.open')}</button>
+          )}
+          {canGrow && <button type="button" onClick={() => setDialog('grow')}>{t('topics.addQueues')}</button>}
+          {group && first && first.sizeBytes > 0 && (
+            <button type="button" class="danger" onClick={() => setDiscardBefore(first.nextOffset)}>
+              {t('dead.discardAll')}
+            </button>
+          )}
+          {!group && (
+            <button type="button" class="danger" onClick={() => setDialog('delete')}>{t('topics.delete')}</button>
+          )}
+        </span>
       </h2>
+      {outcome && <p class="good" role="status">{outcome}</p>}
       <form class="bar" role="search" onSubmit={find}>
         <select
           aria-label={t('topics.findBy')}
@@ -124,7 +134,21 @@ export function Messages(props: { of: TopicDescription; changed: () => Promise<v
           close={() => setDiscardBefore(0)}
         />
       )}
-      {isGrowing && <AddQueues of={of} done={props.changed} close={() => setGrowing(false)} />}
+      {dialog === 'grow' && <AddQueues of={of} done={props.changed} close={close} />}
+      {dialog === 'send' && (
+        <SendDialog of={of} done={(text) => props.changed().then(() => setOutcome(text))} close={close} />
+      )}
+      {dialog === 'delete' && (
+        <Confirm
+          title={t('topics.deleteTitle', { name: visible(of.name) })}
+          body={t('topics.deleteBody')}
+          action={t('topics.delete')}
+          word={visible(of.name)}
+          deleted={[{ kind: 'topic', name: of.name }]}
+          run={() => api.messaging.deleteTopic({ topic: of.name }).then(props.deleted)}
+          close={close}
+        />
+      )}
     </section>
   );
 }
@@ -153,6 +177,7 @@ function Queue(props: { of: TopicDescription }) {
   useEffect(() => void bar.current?.closest('section')?.scrollIntoView({ block: 'nearest' }), [found === null]);
 
   const last = found?.at(-1);
+  const newest = (props.of.queues[queue]?.nextOffset ?? 0) - STEP;
   return (
     <>
       <div ref={bar} class="bar">
@@ -174,6 +199,9 @@ function Queue(props: { of: TopicDescription }) {
           onClick={() => last && setOffset(last.position.offset + 1)}
         >
           {t('topics.later')}
+        </button>
+        <button type="button" disabled={newest <= offset} onClick={() => setOffset(newest)}>
+          {t('topics.newest')}
         </button>
       </div>
       {failure && <p class="failure" role="alert">{failure}</p>}

@@ -1,12 +1,17 @@
 import { useMemo, useState } from 'preact/hooks';
 import { api, type Topic, type TopicDescription } from '#api';
 import { visible } from '../api/bytes';
+import { historyOf } from '../api/cluster';
 import { parameters, replace } from '../app/route';
 import { ofTeam } from '../app/scope';
+import { self } from '../app/state';
 import { paged, usePages, type Page } from '../coordination/usePages';
 import { InputDialog } from '../parts/InputDialog';
 import { Empty } from '../parts/Empty';
+import { useLoaded } from '../parts/useLoaded';
 import { count, duration, size, t } from '../text';
+import { UsePanel } from '../use/Use';
+import { Delayed } from './Delayed';
 import { Groups } from './Groups';
 import { Messages } from './Messages';
 import { groupOfDeadLetters } from './MessageTable';
@@ -76,6 +81,9 @@ export function Topics() {
     STEP,
   );
   useMemo(() => found.items && traffic.add(found.items, Date.now() / 1_000), [found.items]);
+  const member = found.items?.length ? self.value?.id : '';
+  const history = useLoaded(async () => (member ? historyOf(member) : []), member ?? '').value;
+  useMemo(() => history && traffic.fillPast(history), [history]);
   function choose(name: string): void {
     setChosen(name);
     replace('topics', name ? { name } : {});
@@ -87,10 +95,11 @@ export function Topics() {
   }
   const described = found.items?.find((each) => each.topic.name === chosen);
   const topic = described?.topic;
+  const version = (traffic.samples.at(-1)?.seconds ?? 0) + traffic.samples.length;
   return (
     <>
       {found.items && found.items.length > 0 && (
-        <TrafficCharts traffic={traffic} topic={topic?.name ?? ''} version={traffic.samples.at(-1)?.seconds ?? 0} />
+        <TrafficCharts traffic={traffic} topic={topic?.name ?? ''} version={version} />
       )}
       <section class="panel" data-test="topics">
         <h2>
@@ -140,7 +149,11 @@ export function Topics() {
           close={() => setAdding(false)}
         />
       )}
-      {described && <Messages key={chosen} of={described} changed={found.reload} />}
+      {described && <Messages key={chosen} of={described} changed={found.reload} deleted={() => choose('')} />}
+      {(topic?.type === 'ANY' || topic?.type === 'DELAYED') && !groupOfDeadLetters(chosen) && (
+        <Delayed key={`delayed ${chosen}`} topic={chosen} />
+      )}
+      {topic && <UsePanel key={`use ${chosen}`} kind="topic" name={chosen} />}
       <Groups />
     </>
   );

@@ -1,4 +1,5 @@
 import type { SubscriptionDescription, TopicDescription } from '#api';
+import { figure, type PastSample } from '../api/metrics';
 
 /** Rates and lags of topics, from successive responses of the list. */
 
@@ -9,7 +10,10 @@ const SAMPLES_MAX = 300;
 const SECONDS_MIN = 1;
 
 /** After a longer pause, the lines have a gap. */
-const SECONDS_MAX = 10;
+const SECONDS_MAX = 25;
+
+const RECEIVED = 'althing_topic_messages_total';
+const LAGS = 'althing_group_waiting_messages';
 
 /** Returns the number of messages that no consumer has yet. */
 export function waiting(of: SubscriptionDescription): number {
@@ -46,6 +50,19 @@ function flow(before: TopicDescription | undefined, after: TopicDescription, sec
   return { sent: (ends(after) - ends(before)) / seconds, delivered: sum(progress) / seconds, lags };
 }
 
+/** Returns the flows between two samples of a member's metrics. What a group has taken follows from its lag. */
+function pastFlows(before: PastSample, after: PastSample, topics: ReadonlySet<string>): Map<string, Flow> {
+  const seconds = (after.atMillis - before.atMillis) / 1_000;
+  const received = (after.figures.get(RECEIVED) ?? []).filter(({ labels }) => topics.has(labels['topic'] ?? ''));
+  return new Map(received.map(({ labels, value }) => {
+    const sent = Math.max(0, value - figure(before.figures, RECEIVED, labels));
+    const groups = (after.figures.get(LAGS) ?? []).filter((each) => each.labels['topic'] === labels['topic']);
+    const taken = groups.map((each) => Math.max(0, sent + figure(before.figures, LAGS, each.labels) - each.value) || 0);
+    const lags = new Map(groups.map((each) => [each.labels['group'] ?? '', each.value]));
+    return [labels['topic'] ?? '', { sent: sent / seconds, delivered: sum(taken) / seconds, lags }];
+  }));
+}
+
 export class Traffic {
   readonly samples: Sample[] = [];
   private latest = new Map<string, TopicDescription>();
@@ -64,6 +81,17 @@ export class Traffic {
     this.latest = new Map(topics.map((each) => [each.topic.name, each]));
     const recent = this.samples.findIndex((each) => each.seconds > seconds - 2 * SAMPLES_MAX);
     this.samples.splice(0, Math.max(recent, this.samples.length - SAMPLES_MAX));
+  }
+
+  /** Fills the time in which the page was not open from a member's history, for the topics of the last sample. */
+  fillPast(history: readonly PastSample[]): void {
+    const topics = new Set(this.latest.keys());
+    const own = this.samples.filter((each) => each.topics.size > 0);
+    const past = history.slice(1)
+      .map((after, i) => ({ seconds: after.atMillis / 1_000, topics: pastFlows(history[i] ?? after, after, topics) }))
+      .filter(({ seconds }) => !own.some((each) => Math.abs(each.seconds - seconds) < SECONDS_MIN * 2));
+    if (past.length === 0) return;
+    this.samples.splice(0, Infinity, ...[...own, ...past].sort((a, b) => a.seconds - b.seconds));
   }
 
   /** Returns a rate in each sample: that of one topic, or of all if `topic` is empty. */

@@ -2,7 +2,7 @@ import { useRef, useState } from 'preact/hooks';
 import { api } from '#api';
 import { reason } from '../api/gateway';
 import { useRefresh } from '../parts/useRefresh';
-import { clockTime, count, t } from '../text';
+import { clockTime, count, dateTime, t } from '../text';
 
 const FOLLOW_MILLIS = 2_000;
 const BARS = 60;
@@ -45,7 +45,7 @@ function Column({ of, most }: { of: Bar; most: number }) {
     value > 0 && <span class={kind} style={{ height: `${(100 * value) / most}%` }} />;
   const { committed, rolledBack } = of;
   return (
-    <div title={t('outcomes.bar', { time: clockTime(of.from), committed, rolledBack })}>
+    <div title={t('outcomes.bar', { time: dateTime(of.from), committed, rolledBack })}>
       {part('backward', rolledBack)}
       {part('forward', committed)}
     </div>

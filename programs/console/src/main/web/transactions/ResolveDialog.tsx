@@ -4,7 +4,7 @@ import { visible } from '../api/bytes';
 import { ValueView } from '../keys/ValueView';
 import { FormDialog } from '../parts/FormDialog';
 import { useLoaded } from '../parts/useLoaded';
-import { t } from '../text';
+import { dateTime, t } from '../text';
 
 interface DataProps {
   readonly id: string;
@@ -64,7 +64,7 @@ export function ResolveDialog(props: {
       {isBackward && props.of.state === 'BRANCH_PENDING' && <p class="warn">{t('resolve.unsure')}</p>}
       {isBackward && !wasBackward && <p class="failure" role="alert">{t('resolve.turned')}</p>}
       {!isBackward && kind === 'SAGA' && deadlineMillis > 0 && (
-        <p class="warn">{t('resolve.deadline', { time: new Date(deadlineMillis).toLocaleString() })}</p>
+        <p class="warn">{t('resolve.deadline', { time: dateTime(deadlineMillis) })}</p>
       )}
       <h3>{t('resolve.input')}</h3>
       <Data id={id} of={props.of} part="input" />

@@ -7,7 +7,7 @@ import { reason } from '../api/gateway';
 import { Age, second } from '../parts/Age';
 import { InputDialog } from '../parts/InputDialog';
 import { useRefresh } from '../parts/useRefresh';
-import { count, duration, t } from '../text';
+import { count, dateTime, duration, t } from '../text';
 import { BranchData, ResolveDialog } from './ResolveDialog';
 import { Timeline } from './Timeline';
 
@@ -92,7 +92,7 @@ function Course(props: { of: TransactionSummary }) {
         {isOver(of) && <Age millis={of.endedMillis} />}
       </li>
       {!isOver(of) && of.deadlineMillis > 0 && (
-        <li>{t('transactions.deadline', { time: new Date(of.deadlineMillis).toLocaleString() })}</li>
+        <li>{t('transactions.deadline', { time: dateTime(of.deadlineMillis) })}</li>
       )}
     </ol>
   );

@@ -14,9 +14,9 @@ import org.junit.jupiter.api.Test;
 /// The warnings of the console and of `ctl doctor` for the users of a team.
 @Tag("extended")
 class TeamWarningsTest {
-    private static final String STUCK = "branch(es) of transactions are stuck";
-    private static final String DEAD_LETTERS = "could not process 1 message(s)";
-    private static final String FAILING = "instance(s) of this service fail";
+    private static final String STUCK = "branches of transactions that are stuck";
+    private static final String DEAD_LETTERS = "could not process: 1";
+    private static final String FAILING = "instances of this service that fail";
 
     @Test
     void aTeamIsWarnedAboutItsOwnProblemsOnly() throws Exception {

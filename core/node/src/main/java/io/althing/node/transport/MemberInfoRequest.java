@@ -23,6 +23,9 @@ public record MemberInfoRequest(long clusterId, Topic topic) {
         STATUS(1),
         /// The metrics page.
         METRICS(2),
+        /// The recent values of the metrics that the console draws. The requesting member must filter
+        /// them like the metrics page.
+        HISTORY(8),
         /// The member's recent activity, as a JSON object. The requesting member must show it to
         /// root only.
         ACTIVITY(3),

@@ -148,8 +148,7 @@ class ConsoleAccessTest {
             page.getByLabel("Prefix").fill("app/");
             page.getByRole(AriaRole.TREEITEM).click();
             assertThat(page.locator("[data-test=value]")).hasText("first");
-            page.getByRole(AriaRole.LINK, new Page.GetByRoleOptions().setName("Access"))
-                    .click();
+            ConsoleBrowser.visit(page, "Access");
             assertThat(page.getByRole(AriaRole.ALERT)).containsText("ann may not see users and roles");
             assertThat(page.locator("header")).containsText("leader m0");
             page.getByRole(AriaRole.LINK, new Page.GetByRoleOptions().setName("Overview"))

@@ -102,8 +102,7 @@ class ConsoleAuditTest {
             dialog.getByLabel("Password").fill("a-secret");
             dialog.locator("button[type=submit]").click();
             assertThat(dialog).isHidden();
-            page.getByRole(AriaRole.LINK, new Page.GetByRoleOptions().setName("Audit"))
-                    .click();
+            ConsoleBrowser.visit(page, "Audit");
             Locator table = page.locator("[data-test=audit] tbody");
             assertThat(table.locator("tr").first()).containsText("user.add");
             assertThat(table.locator("tr").first()).containsText(attack);
@@ -154,9 +153,6 @@ class ConsoleAuditTest {
         try (Page page = open("audit")) {
             login(page, "eve");
             assertThat(page.getByRole(AriaRole.ALERT)).containsText("eve may not read the audit log");
-            page.getByRole(AriaRole.LINK, new Page.GetByRoleOptions().setName("Health"))
-                    .click();
-            assertThat(page.locator("main")).containsText("eve may not see the requests of other users");
         }
         assertNoOtherErrors();
     }
@@ -169,14 +165,14 @@ class ConsoleAuditTest {
         for (int i = 0; i < 400; i++) {
             gateway.put("busy/hot", "secret-value");
         }
-        try (Page page = open("health")) {
+        try (Page page = open("load")) {
             Locator slow = page.locator("[data-test=slow]");
             assertThat(slow).containsText("KV/Put");
             assertThat(slow).containsText("busy/hot");
             assertThat(slow).not().containsText("secret-value");
             Locator hot = page.locator("[data-test=hot]");
             assertThat(hot.locator("tbody tr").first()).containsText("busy/hot");
-            assertThat(hot.locator("tbody tr").first()).containsText("100 %");
+            assertThat(hot.locator("tbody tr").first()).containsText("401");
             hot.scrollIntoViewIfNeeded();
             ConsoleBrowser.picture(page, "busy");
             hot.getByText("busy/hot").click();

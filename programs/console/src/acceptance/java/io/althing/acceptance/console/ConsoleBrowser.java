@@ -76,7 +76,7 @@ final class ConsoleBrowser implements AutoCloseable {
     /// @param before called with the tab before it loads the page
     Page page(String address, Consumer<Page> before) {
         BrowserContext context = browser.newContext(
-                new Browser.NewContextOptions().setViewportSize(WIDTH, HEIGHT).setLocale("en-US"));
+                new Browser.NewContextOptions().setViewportSize(WIDTH, HEIGHT).setLocale("en-US").setTimezoneId("UTC"));
         contexts.add(context);
         Page page = context.newPage();
         page.setDefaultTimeout(TIMEOUT_MILLIS);
@@ -98,6 +98,27 @@ final class ConsoleBrowser implements AutoCloseable {
     static Locator button(Page page, String name) {
         return page.getByRole(
                 AriaRole.BUTTON, new Page.GetByRoleOptions().setName(name).setExact(true));
+    }
+
+    /// Shows a page anew, so that a test does not wait for its next refresh.
+    static void show(Page page, String route) {
+        page.evaluate("""
+                async route => {
+                  for (const each of [route.startsWith('leases') ? 'audit' : 'leases', route]) {
+                    location.hash = '#/' + each;
+                    const main = 'main.' + each.split('?')[0];
+                    while (!document.querySelector(main)) await new Promise(requestAnimationFrame);
+                  }
+                }""", route);
+    }
+
+    /// Opens a page by its link in the navigation, which may be folded away.
+    static void visit(Page page, String title) {
+        Locator more = page.locator("#side button.group");
+        if ("false".equals(more.getAttribute("aria-expanded"))) {
+            more.click();
+        }
+        page.locator("#side nav").getByText(title, new Locator.GetByTextOptions().setExact(true)).click();
     }
 
     static Locator tab(Page page, String name) {

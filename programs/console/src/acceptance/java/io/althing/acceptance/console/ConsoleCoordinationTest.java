@@ -197,7 +197,7 @@ class ConsoleCoordinationTest {
             assertThat(row(page, "phase-2")).containsText("cron");
             row(page, "uploads").getByRole(AriaRole.BUTTON).click();
             assertThat(page.locator("[data-test=detail]")).containsText("of 3 permits");
-            assertThat(page.locator("[data-test=holders]")).containsText("2 permit(s)");
+            assertThat(page.locator("[data-test=holders]")).containsText("2 permits");
             row(page, "scheduler").getByRole(AriaRole.BUTTON).click();
             assertThat(page.locator("[data-test=holders]")).containsText("http://10.0.0.1:8080");
             assertThat(page.locator("[data-test=detail]")).containsText("Candidates: 1");
@@ -210,8 +210,7 @@ class ConsoleCoordinationTest {
             assertThat(page.locator("[data-test=counters]")).containsText("41000");
             ConsoleBrowser.picture(page, "coordination");
 
-            page.getByRole(AriaRole.RADIO, new Page.GetByRoleOptions().setName("election"))
-                    .click();
+            page.getByLabel("Kind").selectOption("election");
             assertThat(row(page, "jobs/nightly")).hasCount(0);
             assertThat(row(page, "scheduler")).isVisible();
 
@@ -261,8 +260,7 @@ class ConsoleCoordinationTest {
                             .build()))
                     .hasMessageContaining("is not held by this owner");
 
-            page.getByRole(AriaRole.LINK, new Page.GetByRoleOptions().setName("Audit"))
-                    .click();
+            ConsoleBrowser.visit(page, "Audit");
             Locator row = page.locator("[data-test=audit] tr")
                     .filter(new Locator.FilterOptions().setHasText("lock.force-release"));
             assertThat(row).containsText("lock stuck");
@@ -471,7 +469,7 @@ class ConsoleCoordinationTest {
             write(editor, "timeout=2\n\n# pool\nsize=5\n");
             publish(namespace, "timeout=1\n\n# pool\nsize=9\n");
             editor.getByText("Save as draft").click();
-            assertThat(editor.getByRole(AriaRole.ALERT)).containsText("with 0 conflict(s)");
+            assertThat(editor.getByRole(AriaRole.ALERT)).containsText("with 0 conflicts");
             assertThat(editor.locator(".cm-line")).hasText(new String[] {"timeout=2", "", "# pool", "size=9", ""});
             editor.getByText("Save as draft").click();
             Locator draft = page.locator("[data-test=draft]");
@@ -673,7 +671,7 @@ class ConsoleCoordinationTest {
         hold(session, ResourceKind.LOCK, "night", 0);
         try (Page page = open(0, "coordination?kind=LOCK&name=night")) {
             button(page, "中文").click();
-            assertThat(page.locator("nav")).containsText("协调");
+            assertThat(page.locator("nav")).containsText("概览");
             assertThat(page.locator("[data-test=holders]")).containsText("强制收回");
             button(page, "自动").click();
             button(page, "浅色").click();

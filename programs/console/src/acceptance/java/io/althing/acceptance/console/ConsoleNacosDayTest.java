@@ -251,7 +251,7 @@ class ConsoleNacosDayTest {
         dialog().getByLabel("Target environment").fill("shop-prod");
         assertThat(dialog().locator("[data-copy] .mark.aside")).hasText(new String[] {"new", "new"});
         pictures("config-clone");
-        confirm("Release 2 file(s)");
+        confirm("Release 2 files");
         awaitText(FIRST);
 
         part("scope").click();
@@ -289,7 +289,7 @@ class ConsoleNacosDayTest {
         assertThat(page.locator("[data-key='db.host'] td")).hasText(new String[] {"db.host", "db-prod", "db-dev"});
 
         page.getByText("Compare environments").click();
-        assertThat(part("comparison")).containsText("1 of 2 file(s) differ");
+        assertThat(part("comparison")).containsText("1 of 2 files differs");
         button(page, GROUP + " / " + FILE).click();
         assertThat(page.locator("[data-key=greeting] td")).hasText(new String[] {"greeting", "你好", "missing"});
         pictures("config-comparison");
@@ -313,7 +313,7 @@ class ConsoleNacosDayTest {
         pictures("config-canary-start");
         confirm("Confirm");
         awaitText(production(50));
-        assertThat(part("progress")).containsText("1 of 1 client(s) have it");
+        assertThat(part("progress")).containsText("1 of 1 client has it");
         pictures("configuration");
 
         button(page, "Change clients").click();
@@ -369,7 +369,7 @@ class ConsoleNacosDayTest {
         button(page, "Import").click();
         dialog().locator("input[type=file]")
                 .setInputFiles(new FilePayload("export.zip", "application/zip", NacosArchive.pack(entries)));
-        confirm("Release 2 file(s)");
+        confirm("Release 2 files");
         awaitText(production(5));
         open("shop-prod", FILE);
     }
@@ -396,7 +396,7 @@ class ConsoleNacosDayTest {
         open("shop-prod", FILE);
         page.getByLabel("Comment").fill("checked with the DBA");
         button(page, "Approve").click();
-        assertThat(part("draft")).containsText("1 of 1 approval(s)");
+        assertThat(part("draft")).containsText("1 of 1 approval");
         pictures("config-review");
         lookAroundAsAWriter();
         page.close();
@@ -409,8 +409,7 @@ class ConsoleNacosDayTest {
     }
 
     private void findTheService() throws IOException {
-        page.getByRole(AriaRole.LINK, new Page.GetByRoleOptions().setName("Services"))
-                .click();
+        ConsoleBrowser.visit(page, "Services");
         assertThat(page.locator("[data-service]")).containsText(new String[] {"payPAY_GROUPshop-prod"});
         assertThat(page.locator("[data-service]")).hasCount(1);
         assertThat(part("services")).not().containsText("@@");

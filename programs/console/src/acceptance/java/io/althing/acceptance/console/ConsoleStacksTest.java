@@ -48,7 +48,7 @@ class ConsoleStacksTest {
             stack.reportDrift("build-7", List.of("local_file.motd"), PLAN, plan);
             Page page = browser.page(cluster.endpoint(0) + "/ui/#/stacks");
 
-            assertThat(part(page, "stacks")).containsText("1 resource(s) differ");
+            assertThat(part(page, "stacks")).containsText("1 resource differs");
             page.getByText("shop/prod").click();
             assertThat(part(page, "plans")).containsText("+ content = \"welcome\"");
             confirm(page, part(page, "plans").locator("button.primary"));

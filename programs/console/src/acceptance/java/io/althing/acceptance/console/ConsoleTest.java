@@ -145,7 +145,7 @@ class ConsoleTest {
         try (Page page = open(1, "overview")) {
             gateway.putMany("traffic/", 500);
             Locator etcd = page.locator("[data-protocol=etcd]");
-            assertThat(etcd.locator("[data-test=rate]")).not().hasText("0");
+            assertThat(etcd.locator("[data-figure^=rate]")).not().hasText("0");
             assertThat(etcd).containsText(cluster.url(1));
             assertThat(page.locator("[data-protocol=nacos]")).containsText("--protocols nacos");
 
@@ -353,7 +353,7 @@ class ConsoleTest {
             assertThat(page.locator("[data-test=watch] li")).containsText("resume/b");
             cluster.stop(1);
             gateway.put("resume/c", "3");
-            assertThat(page.locator(".trouble")).containsText("This member does not respond since");
+            assertThat(page.locator(".trouble")).containsText("This member has not responded since");
             cluster.restart(1);
             gateway.put("resume/d", "4");
             assertThat(page.locator("[data-test=watch] li")).hasCount(3);

@@ -60,16 +60,8 @@ class ConsoleViewsTest {
         assertThat(browser.errors).isEmpty();
     }
 
-    /// Shows a page anew, so that a test does not wait for its next refresh.
     private static void show(String route) {
-        page.evaluate("""
-                async route => {
-                  for (const each of [route.startsWith('leases') ? 'audit' : 'leases', route]) {
-                    location.hash = '#/' + each;
-                    const main = 'main.' + each.split('?')[0];
-                    while (!document.querySelector(main)) await new Promise(requestAnimationFrame);
-                  }
-                }""", route);
+        ConsoleBrowser.show(page, route);
     }
 
     private static Locator part(String name) {
@@ -210,19 +202,19 @@ class ConsoleViewsTest {
         assertThat(preview("broken.json")).containsText("not valid JSON in line 1");
         assertThat(preview("logo.png")).containsText("must end with .properties");
         assertThat(preview("old.properties")).containsText("not text in UTF-8");
-        assertThat(button(page, "Release 2 file(s)")).isEnabled();
+        assertThat(button(page, "Release 2 files")).isEnabled();
         dialog.getByRole(AriaRole.CHECKBOX).check();
         ConsoleBrowser.picture(page, "import");
 
         // A release that comes after the preview is not replaced, and no other file is released.
         shell.run("echo pool.size=6 | ./althing ctl config publish --app billing --env prod -");
-        button(page, "Release 3 file(s)").click();
+        button(page, "Release 3 files").click();
         assertThat(dialog.getByRole(AriaRole.ALERT)).containsText("was changed by another client");
         assertThat(preview("application.properties")).containsText("− pool.size=6");
         assertThat(preview("routes.yaml").locator(".mark")).hasText("new");
         assertThat(dialog.getByRole(AriaRole.CHECKBOX)).not().isChecked();
         dialog.getByRole(AriaRole.CHECKBOX).check();
-        button(page, "Release 3 file(s)").click();
+        button(page, "Release 3 files").click();
 
         assertThat(environment.locator("li button")).hasText(new String[] {"application", "flags.json", "routes.yaml"});
         assertThat(part("config-text").locator(".cm-content")).hasText("pool.size=8");

@@ -35,6 +35,7 @@ final class GatewayClient implements AutoCloseable {
     JsonObject post(String path, Map<String, ?> request) throws IOException, InterruptedException {
         HttpResponse<String> response = client.send(
                 HttpRequest.newBuilder(URI.create(endpoint + path))
+                        .header("content-type", "application/json")
                         .POST(HttpRequest.BodyPublishers.ofString(new Gson().toJson(request)))
                         .build(),
                 HttpResponse.BodyHandlers.ofString());
@@ -42,6 +43,15 @@ final class GatewayClient implements AutoCloseable {
             throw new IllegalStateException(path + ": " + response.body());
         }
         return JsonParser.parseString(response.body()).getAsJsonObject();
+    }
+
+    /// Requests one of the console's own paths, such as `protocols`.
+    JsonObject console(String name) {
+        try {
+            return post("/ui/" + name, Map.of());
+        } catch (IOException | InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     void put(String key, String value) throws IOException, InterruptedException {

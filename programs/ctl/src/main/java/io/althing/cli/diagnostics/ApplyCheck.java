@@ -46,8 +46,8 @@ final class ApplyCheck {
             return topic.ok("it reports no failed command");
         }
         return topic.warning(
-                "it has failed to apply or has skipped " + failures
-                        + " command(s) since it started, the last at log index "
+                "commands that it has failed to apply or has skipped since it started: " + failures
+                        + ", the last at log index "
                         + (long) metrics.sum("althing_apply_last_failure_index"),
                 "this is a bug in Althing or in a plug-in; report it with the lines"
                         + " event=apply_failed from the member's log");

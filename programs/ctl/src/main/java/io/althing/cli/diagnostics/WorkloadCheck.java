@@ -49,7 +49,7 @@ final class WorkloadCheck {
                 0,
                 (service, count) -> Finding.about("instances", service)
                         .warning(
-                                count.longValue() + " instance(s) of this service fail a health check",
+                                "instances of this service that fail a health check: " + count.longValue(),
                                 "`ctl services show SERVICE` shows the checks and their output"));
         report(
                 merged("althing_datacenter_age_seconds", "datacenter", Math::max),
@@ -93,7 +93,7 @@ final class WorkloadCheck {
                 0,
                 (group, count) -> Finding.about("dead-letters", group)
                         .warning(
-                                "its consumers could not process " + count.longValue() + " message(s)",
+                                "messages that its consumers could not process: " + count.longValue(),
                                 "read them with `ctl topic read GROUP.dead-letters`, fix the consumer, then"
                                         + " `ctl group replay GROUP TOPIC`"));
         var waits = merged("althing_group_oldest_message_timestamp_seconds", "group", Math::min);
@@ -122,8 +122,8 @@ final class WorkloadCheck {
                 0,
                 (_, count) -> Finding.about("transactions", "cluster")
                         .warning(
-                                count.longValue() + " branch(es) of transactions are stuck, because the calls to their"
-                                        + " participants keep failing",
+                                "branches of transactions that are stuck, because the calls to their participants"
+                                        + " keep failing: " + count.longValue(),
                                 "`ctl tx list --stuck` shows them; repair the participant, or finish the branch with"
                                         + " `ctl tx resolve`"));
         report(
@@ -131,8 +131,8 @@ final class WorkloadCheck {
                 0,
                 (user, count) -> Finding.about("limits", user)
                         .warning(
-                                "this user has hit a limit: " + count.longValue()
-                                        + " request(s) were recently delayed or refused",
+                                "requests of this user that a limit has recently delayed or refused: "
+                                        + count.longValue(),
                                 "`ctl limit usage` shows which limit; slow the client down, or raise the limit"
                                         + " with `ctl limit set`"));
     }

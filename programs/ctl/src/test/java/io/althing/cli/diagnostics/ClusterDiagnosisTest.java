@@ -272,7 +272,7 @@ class ClusterDiagnosisTest {
         assertOnly(
                 Finding.Grade.WARNING,
                 "apply",
-                "2 command(s) since it started, the last at log index 70",
+                "since it started: 2, the last at log index 70",
                 withMetrics(lag, failed));
         assertOnly(Finding.Grade.FAILED, "apply", "stuck", withMetrics(lag, "althing_apply_stuck 1"));
     }

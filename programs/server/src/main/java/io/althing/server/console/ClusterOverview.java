@@ -7,6 +7,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.format.json.InvalidJsonException;
 import io.althing.format.json.JsonRecords;
 import io.althing.format.json.JsonTrees;
+import io.althing.platform.concurrent.Background;
 import io.althing.node.Member;
 import io.althing.node.environment.Peer;
 import io.althing.node.transport.MemberInfoRequest;
@@ -15,13 +16,18 @@ import io.althing.node.transport.PeerQueryClient;
 import io.althing.platform.address.MemberPorts;
 import io.althing.platform.expansion.JsonText;
 import io.althing.platform.scope.ScopedThreads;
+import io.althing.server.telemetry.MetricsPage;
 import io.althing.server.traffic.ProtocolTraffic;
+import io.althing.store.StoreView;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -58,6 +64,9 @@ public final class ClusterOverview implements AutoCloseable {
 
     private final SharedResult<ObjectNode> picture = new SharedResult<>(FRESH, this::collect);
 
+    private final ScheduledExecutorService sampler =
+            ScopedThreads.timers("history of the metrics", Thread.ofVirtual().factory());
+
     /// The ports of this member; null until they are open.
     private volatile @Nullable MemberPorts ports;
 
@@ -78,12 +87,11 @@ public final class ClusterOverview implements AutoCloseable {
     /// Creates the overview, and registers this member to answer the same requests from other
     /// members.
     ///
-    /// @param metrics supplies the text of this member's metrics page
     /// @param activity supplies the recent activity of this member as JSON
     public ClusterOverview(
             Member member,
             NettyPeerNetwork network,
-            Supplier<String> metrics,
+            MetricsPage metrics,
             Supplier<String> activity,
             ProtocolTraffic traffic,
             InstantSource clock) {
@@ -92,9 +100,13 @@ public final class ClusterOverview implements AutoCloseable {
         this.calls = network::newQueryClient;
         this.clock = clock;
         this.memberOverview = new MemberOverview(member, network);
+        var history = new MetricsHistory(metrics, System::nanoTime);
+        long periodMillis = MetricsHistory.PERIOD.toMillis();
+        Background.scheduleWithFixedDelay(sampler, history::sample, periodMillis, periodMillis, TimeUnit.MILLISECONDS);
         this.own = topic -> switch (topic) {
             case STATUS -> JsonTrees.write(memberOverview.status());
-            case METRICS -> metrics.get();
+            case METRICS -> metrics.text();
+            case HISTORY -> history.text();
             case ACTIVITY -> activity.get();
             case TRAFFIC -> JsonRecords.write(traffic.report());
             case CLIENTS -> JsonRecords.write(traffic.clients());
@@ -199,7 +211,22 @@ public final class ClusterOverview implements AutoCloseable {
         return JsonTrees.object()
                 .put("cluster", Long.toHexString(clusterId))
                 .put("self", Long.toHexString(member.status().memberId()))
+                .<ObjectNode>set("inUse", JsonTrees.array(inUse(member.store())))
                 .set("members", members);
+    }
+
+    /// Returns the features and other parts of the cluster that have data. The console folds the pages
+    /// of all others away. The public metrics reveal the same.
+    private static List<String> inUse(StoreView store) {
+        List<String> names = new ArrayList<>();
+        store.usage().all().stream().filter(each -> each.rows() > 0).forEach(each -> names.add(each.name()));
+        if (store.leaseCount() > 0) {
+            names.add("leases");
+        }
+        if (!store.sites().isPrimary() || !store.sites().own().standbys().isEmpty()) {
+            names.add("standby");
+        }
+        return names;
     }
 
     private ObjectNode collect(Member.MemberView view) {
@@ -289,6 +316,7 @@ public final class ClusterOverview implements AutoCloseable {
 
     @Override
     public synchronized void close() {
+        sampler.shutdown();
         if (call != null) {
             call.close();
         }

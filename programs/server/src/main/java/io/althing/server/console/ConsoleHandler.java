@@ -41,6 +41,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -88,6 +89,7 @@ public final class ConsoleHandler {
     private final HttpRouter<Route> router = new HttpRouter<>(List.of(
             new Route(RoutePattern.ANY_METHOD, ROOT + "/cluster", RouteAccess.USER, this::ask),
             new Route(RoutePattern.ANY_METHOD, ROOT + "/metrics", RouteAccess.USER, this::ask),
+            new Route(RoutePattern.ANY_METHOD, ROOT + "/history", RouteAccess.USER, this::ask),
             new Route(RoutePattern.ANY_METHOD, ROOT + "/protocols", RouteAccess.USER, this::ask),
             new Route(RoutePattern.ANY_METHOD, ROOT + "/addresses", RouteAccess.USER, this::ask),
             new Route(RoutePattern.ANY_METHOD, ROOT + "/attention", RouteAccess.USER, this::ask),
@@ -238,14 +240,16 @@ public final class ConsoleHandler {
             return;
         }
         try {
-            boolean isActivity = request.name.equals("activity");
-            MemberInfoRequest.Topic topic =
-                    isActivity ? MemberInfoRequest.Topic.ACTIVITY : MemberInfoRequest.Topic.METRICS;
-            String text = overview.fromMember(Long.parseUnsignedLong(asked.group(1), 16), topic);
-            if (!isActivity) {
-                text = metricsAccess.filterFor(audienceOf(request)).apply(text);
+            long member = Long.parseUnsignedLong(asked.group(1), 16);
+            if (request.name.equals("activity")) {
+                exchange.sendJson(overview.fromMember(member, MemberInfoRequest.Topic.ACTIVITY));
+                return;
             }
-            exchange.send(HttpResponseStatus.OK, isActivity ? JSON : TEXT, text.getBytes(StandardCharsets.UTF_8));
+            UnaryOperator<String> filter = metricsAccess.filterFor(audienceOf(request));
+            String text = request.name.equals("history")
+                    ? MetricsHistory.visiblePart(overview.fromMember(member, MemberInfoRequest.Topic.HISTORY), filter)
+                    : filter.apply(overview.fromMember(member, MemberInfoRequest.Topic.METRICS));
+            exchange.send(HttpResponseStatus.OK, TEXT, text.getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
             exchange.refuse(HttpResponseStatus.BAD_GATEWAY, String.valueOf(e.getMessage()), "");
         }

@@ -165,7 +165,7 @@ public final class ClientListener implements AutoCloseable {
         var gate = protocols.context().clientGate();
         HttpPages pages = new HttpPages(member, version, page, scrapes, metricsAccess, etcdMetrics, gate);
         ClusterOverview clusterOverview = new ClusterOverview(
-                member, network, page::text, protocols::activityJson, protocols.traffic(), InstantSource.system());
+                member, network, page, protocols::activityJson, protocols.traffic(), InstantSource.system());
         listener.clusterOverview = clusterOverview;
         connectViews(protocols.context(), network, clusterOverview);
         JsonGateway gateway = config.clients().hasGateway() ? protocols.gateway() : null;
