@@ -9,12 +9,14 @@ import './views.css';
 import './signals/components';
 import { finishSignOn } from './api/signOn';
 import { App } from './app/App';
+import { labelNarrowTables } from './app/narrowTables';
 import { watchCluster } from './app/state';
 
 const root = document.getElementById('app');
 if (root) {
   void finishSignOn().then(() => {
     watchCluster();
+    labelNarrowTables(root);
     render(<App />, root);
   });
 }

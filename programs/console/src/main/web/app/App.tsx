@@ -41,12 +41,12 @@ function Head() {
           <span class="optional" title={t('head.memberTitle')}>{t('head.member', { name: nameOf(self.value) })}</span>
         )}
         {picture.value && (
-          <span class={leader ? '' : 'bad'}>
+          <span class={leader ? 'optional' : 'bad'}>
             {leader ? t('head.leader', { name: nameOf(leader) }) : t('summary.noLeader')}
           </span>
         )}
         {user.value && (
-          <button type="button" onClick={() => void signOut()}>
+          <button type="button" class="optional" onClick={() => void signOut()}>
             {t('head.logout', { name: user.value })}
           </button>
         )}

@@ -1,5 +1,6 @@
 import { signal } from '../signals';
 import { useEffect, useRef, useState } from 'preact/hooks';
+import { signOut } from '../account/Account';
 import { user } from '../api/gateway';
 import { Icon } from '../parts/Icon';
 import { useLoaded } from '../parts/useLoaded';
@@ -92,6 +93,11 @@ export function Navigation() {
           {isUnfolded && folded.map((each) => <Link key={each} to={each} />)}
           <a class="docs" href="docs/"><Icon path={BOOK} />{t('nav.docs')}</a>
         </nav>
+        {user.value && (
+          <button type="button" class="logout" onClick={() => void signOut()}>
+            {t('head.logout', { name: user.value })}
+          </button>
+        )}
         <div class="preferences">
           <button type="button" onClick={() => (language.value = language.value === 'en' ? 'zh' : 'en')} lang="">
             {language.value === 'en' ? '中文' : 'English'}

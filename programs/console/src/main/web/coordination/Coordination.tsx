@@ -4,7 +4,9 @@ import { keyText } from '../api/bytes';
 import { parameters, replace } from '../app/route';
 import { ownTeam, scope } from '../app/scope';
 import { Empty } from '../parts/Empty';
-import { count, t } from '../text';
+import { count, language, t } from '../text';
+import { LOCK_LIMITS_ZH } from '../text/lockLimits';
+import { term } from '../text/terms';
 import { Counters } from './Counters';
 import { Detail } from './Detail';
 import { Claimant, StartTime } from './Holders';
@@ -26,7 +28,7 @@ function Row(props: { of: HeldLock; isChosen: boolean; choose: () => void }) {
         </button>
       </td>
       <td>
-        {kindTitle(of.kind)} {!nativeKind(of.kind) && <small class="quiet tail">{of.recipe}</small>}
+        {kindTitle(of.kind)} {!nativeKind(of.kind) && <small class="quiet tail">{term(of.recipe)}</small>}
         {of.database > 0 && <small class="quiet tail">{t('redisLocks.database')} {of.database}</small>}
       </td>
       <td>
@@ -54,7 +56,10 @@ function Limits(props: { of: readonly HeldLockKind[] }) {
     <details class="quiet footnote">
       <summary>{t('locks.limits')}</summary>
       {limited.map((each) => (
-        <p key={each.kind}><strong>{kindTitle(each.kind)}:</strong> {each.convention} {each.missingWaiters}</p>
+        <p key={each.kind}>
+          <strong>{kindTitle(each.kind)}:</strong>{' '}
+          {(language.value === 'zh' && LOCK_LIMITS_ZH[each.kind]) || `${each.convention} ${each.missingWaiters}`}
+        </p>
       ))}
     </details>
   );

@@ -59,12 +59,13 @@ export function size(bytes: number): string {
 /** Formats seconds in a suitable unit. */
 export function duration(seconds: number): string {
   if (!Number.isFinite(seconds)) return '–';
-  if (seconds === 0) return '0 s';
+  const [s, min, h, d] = language.value === 'zh' ? ['秒', '分钟', '小时', '天'] : ['s', 'min', 'h', 'd'];
+  if (seconds === 0) return `0 ${s}`;
   if (seconds < 0.001) return `${(seconds * 1e6).toFixed(0)} µs`;
   if (seconds < 1) return `${(seconds * 1e3).toFixed(seconds < 0.01 ? 2 : 0)} ms`;
-  if (seconds < 60) return `${Number(seconds.toFixed(seconds < 10 ? 1 : 0))} s`;
-  if (seconds < 3600) return inTwoUnits(seconds, 60, 'min', 's');
-  return seconds < 86_400 ? inTwoUnits(seconds / 60, 60, 'h', 'min') : inTwoUnits(seconds / 3600, 24, 'd', 'h');
+  if (seconds < 60) return `${Number(seconds.toFixed(seconds < 10 ? 1 : 0))} ${s}`;
+  if (seconds < 3600) return inTwoUnits(seconds, 60, min, s);
+  return seconds < 86_400 ? inTwoUnits(seconds / 60, 60, h, min) : inTwoUnits(seconds / 3600, 24, d, h);
 }
 
 /** Formats an amount of a small unit, of which `ratio` make a large one: `2 h 5 min`, or `2 h` if that is exact. */

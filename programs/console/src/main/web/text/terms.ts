@@ -8,6 +8,8 @@ const TERMS: ReadonlyMap<string, string> = new Map(Object.entries({
   Desired: '期望', Current: '当前', Roles: '角色', Version: '版本', 'Last Seen': '最近发生', Reason: '原因',
   Object: '对象', Message: '消息', Count: '次数', Endpoints: '端点', Ports: '端口', 'Port(s)': '端口', Holder: '持有者',
   'Created At': '创建时间',
+  // What a lock is in its protocol.
+  mutex: '互斥锁', 'mutex or election': '互斥锁或选举', 'read-write lock': '读写锁', semaphore: '信号量', election: '选举',
   // The steps of a stack's run.
   create: '创建', update: '更新', delete: '删除', read: '读取',
   // The roles and refusals in the Lab.

@@ -404,7 +404,7 @@ class ConsoleCoordinationTest {
             send("orders", "order 17 <b>is paid</b>", "order 18 is paid", "order 19 is paid");
             assertThat(messages).containsText("order 17 <b>is paid</b>");
             settle("orders", "billing", Settlement.Outcome.GIVEN_UP);
-            assertThat(page.locator("[data-topic=orders]")).containsText("3 d 0 h, 1.0 GiB");
+            assertThat(page.locator("[data-topic=orders]")).containsText("3 d, 1.0 GiB");
             assertThat(page.locator("[data-topic=orders]")).containsText("billing 2");
             assertThat(page.locator("[data-test=traffic]")).containsText("billing 2");
             assertThat(page.locator("[data-test=traffic]")).containsText(Pattern.compile("sent \\d"));

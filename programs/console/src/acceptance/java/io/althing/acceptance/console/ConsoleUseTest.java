@@ -124,7 +124,7 @@ class ConsoleUseTest {
 
             part("hot").getByText("cart:17").click();
             page.getByText("Who uses it").click();
-            assertThat(row(part("use"), "reads")).containsText(Pattern.compile("checkout.*200$"));
+            assertThat(row(part("use"), "reads")).hasText(new Pattern[] {Pattern.compile("^checkout.*200$")});
 
             show("map");
             assertThat(page.locator("[data-application=checkout]")).containsText("cart:17readswrites");
@@ -265,6 +265,9 @@ class ConsoleUseTest {
                 show(route);
                 Locator shown = page.locator("td").getByText(name).first();
                 assertThat(shown.boundingBox().height).as(route).isLessThan(25);
+                assertThat(page.locator("main .wide-table").first().evaluate("it => it.scrollWidth - it.clientWidth"))
+                        .as("what " + route + " hides beside the window")
+                        .isEqualTo(0);
             }
         } finally {
             page.setViewportSize(1280, 800);
