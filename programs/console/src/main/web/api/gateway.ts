@@ -17,6 +17,9 @@ const PATIENCE_MILLIS = 15_000;
 const WAITING_MAX = 100;
 const ACCESS_TOKEN = /^althing_[0-9a-f]{64}$/;
 
+/** With this name, the members do not take the console for an application. */
+export const APPLICATION = 'althing-console';
+
 export const user = signal<string>(sessionStorage.getItem(USER) ?? '');
 
 /** Whether the cluster requires a login. */
@@ -57,8 +60,7 @@ function wantsLogin(refusal: Refusal): boolean {
 }
 
 function headers(authorization: string): Record<string, string> {
-  // With this name, the members do not count what the console reads as a use.
-  const base = { 'content-type': 'application/json', 'althing-application': 'althing-console' };
+  const base = { 'content-type': 'application/json', 'althing-application': APPLICATION };
   return authorization ? { ...base, authorization } : base;
 }
 

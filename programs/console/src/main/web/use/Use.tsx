@@ -1,6 +1,7 @@
 import { useEffect, useState } from 'preact/hooks';
 import { api, type ActivityUseResponse, type NameUse } from '#api';
 import { utf8 } from '../api/bytes';
+import { APPLICATION, user } from '../api/gateway';
 import { Age } from '../parts/Age';
 import { useLatest } from '../parts/useLatest';
 import { useLoaded } from '../parts/useLoaded';
@@ -33,6 +34,11 @@ export function verbOf({ type, name: { kind } }: Pick<NameUse, 'type' | 'name'>)
   return t(`use.${type}`);
 }
 
+/** The page that shows a name has always just read it. What other users have read in the console is listed. */
+function isOwnLook({ client, type }: NameUse): boolean {
+  return client.application === APPLICATION && client.user === user.value && (type === 'READ' || type === 'FOLLOW');
+}
+
 function Row({ of }: { of: NameUse }) {
   const { isPrefix, isSummary } = of.name;
   return (
@@ -63,7 +69,7 @@ export function Use(props: Subject) {
           <Table
             titles={[t('overview.client'), t('use.how'), t('use.last'), `#${t('use.requests')}`]}
             none={t(hasGaps(value.coverage) ? 'use.noneKnown' : 'use.none')}
-            rows={value.uses.map((each, i) => <Row key={i} of={each} />)}
+            rows={value.uses.filter((each) => !isOwnLook(each)).map((each, i) => <Row key={i} of={each} />)}
           />
           <Coverage of={value.coverage} />
         </>

@@ -75,8 +75,10 @@ final class ConsoleBrowser implements AutoCloseable {
 
     /// @param before called with the tab before it loads the page
     Page page(String address, Consumer<Page> before) {
-        BrowserContext context = browser.newContext(
-                new Browser.NewContextOptions().setViewportSize(WIDTH, HEIGHT).setLocale("en-US").setTimezoneId("UTC"));
+        BrowserContext context = browser.newContext(new Browser.NewContextOptions()
+                .setViewportSize(WIDTH, HEIGHT)
+                .setLocale("en-US")
+                .setTimezoneId("UTC"));
         contexts.add(context);
         Page page = context.newPage();
         page.setDefaultTimeout(TIMEOUT_MILLIS);
@@ -118,7 +120,9 @@ final class ConsoleBrowser implements AutoCloseable {
         if ("false".equals(more.getAttribute("aria-expanded"))) {
             more.click();
         }
-        page.locator("#side nav").getByText(title, new Locator.GetByTextOptions().setExact(true)).click();
+        page.locator("#side nav")
+                .getByText(title, new Locator.GetByTextOptions().setExact(true))
+                .click();
     }
 
     static Locator tab(Page page, String name) {

@@ -17,7 +17,6 @@ import io.althing.server.tls.TestAuthority.Wanted;
 import io.althing.testkit.TestCluster;
 import io.althing.testkit.process.Polling;
 import io.althing.testkit.redis.RespClient;
-import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -158,7 +157,8 @@ class ConsoleFiguresTest {
     }
 
     private static String time(String pattern, long millis) {
-        return DateTimeFormatter.ofPattern(pattern).format(Instant.ofEpochMilli(millis).atZone(ZoneOffset.UTC));
+        return DateTimeFormatter.ofPattern(pattern)
+                .format(Instant.ofEpochMilli(millis).atZone(ZoneOffset.UTC));
     }
 
     private static void fulfil(Route route, Object body) {
@@ -169,7 +169,8 @@ class ConsoleFiguresTest {
         return attention.getAsJsonArray("findings").asList().stream()
                 .map(JsonElement::getAsJsonObject)
                 .filter(each -> each.get("grade").getAsString().equals("OK"))
-                .filter(each -> subject.isEmpty() || each.get("subject").getAsString().equals(subject))
+                .filter(each ->
+                        subject.isEmpty() || each.get("subject").getAsString().equals(subject))
                 .count();
     }
 
@@ -196,7 +197,9 @@ class ConsoleFiguresTest {
             total += rate;
             shown.isAmount("rate " + name, rate);
             shown.is("errors " + name, name.equals("etcd") ? FAILURES : 0);
-            shown.is("connections " + name, name.equals("redis") ? 3 : protocol(name).get("connections"));
+            shown.is(
+                    "connections " + name,
+                    name.equals("redis") ? 3 : protocol(name).get("connections"));
             shown.is(
                     "address " + name,
                     name.equals("redis")
@@ -229,7 +232,8 @@ class ConsoleFiguresTest {
         shown.is("time 0.5", time("HH:mm:ss", now - span * 500L));
         shown.is("time 1", time("HH:mm:ss", now - span * 1_000L));
 
-        JsonObject change = traffic.getAsJsonArray("leaderChanges").asList().getLast().getAsJsonObject();
+        JsonObject change =
+                traffic.getAsJsonArray("leaderChanges").asList().getLast().getAsJsonObject();
         long at = change.get("atMillis").getAsLong();
         long age = Math.max(0, Math.round((now - at) / 1e3));
         long from = Math.max(0, age - 30);
@@ -252,7 +256,8 @@ class ConsoleFiguresTest {
 
     private static int numberOf(JsonElement memberId) {
         return IntStream.range(0, cluster.size())
-                .filter(i -> Long.toHexString(cluster.member(i).status().memberId()).equals(memberId.getAsString()))
+                .filter(i ->
+                        Long.toHexString(cluster.member(i).status().memberId()).equals(memberId.getAsString()))
                 .findFirst()
                 .orElseThrow();
     }
@@ -391,10 +396,12 @@ class ConsoleFiguresTest {
             return;
         }
         double least = 0;
-        for (String line : after.lines().filter(each -> each.startsWith(buckets)).toList()) {
+        for (String line :
+                after.lines().filter(each -> each.startsWith(buckets)).toList()) {
             String series = line.substring(0, line.lastIndexOf(' '));
-            double bound = Double.parseDouble(
-                    series.substring(buckets.length()).replaceAll("le=|[\"}]", "").replace("Inf", "Infinity"));
+            double bound = Double.parseDouble(series.substring(buckets.length())
+                    .replaceAll("le=|[\"}]", "")
+                    .replace("Inf", "Infinity"));
             if (Math.round(SECONDS * perSecond(series)) >= rank) {
                 shown.isBetween(name, least, bound);
                 return;

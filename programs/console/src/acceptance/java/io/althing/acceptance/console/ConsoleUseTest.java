@@ -94,10 +94,9 @@ class ConsoleUseTest {
     void theNavigationShowsAFeatureOnceItIsUsed() throws Exception {
         assertThat(part("leader")).hasText("m0");
         Locator links = page.locator("#side nav a");
-        assertThat(links)
-                .hasText(new String[] {
-                    "Overview", "Changes", "Load", "Map", "Cluster", "Health", "Space", "Documentation"
-                });
+        assertThat(links).hasText(new String[] {
+            "Overview", "Changes", "Load", "Map", "Cluster", "Health", "Space", "Documentation"
+        });
 
         call("messaging/save-topic", "{topic:{name:first,queues:1}}");
 
@@ -153,7 +152,8 @@ class ConsoleUseTest {
 
     @Test
     void theLocksOfEtcdAndRedisAreInOneListAndAreReleasedByForce() throws Exception {
-        String lease = gateway.post("/v3/lease/grant", Map.of("TTL", "3600")).get("ID").getAsString();
+        String lease =
+                gateway.post("/v3/lease/grant", Map.of("TTL", "3600")).get("ID").getAsString();
         gateway.post("/v3/lock/lock", Map.of("name", base64("jobs/import"), "lease", lease));
         try (var billing = redis("billing")) {
             billing.run("SET lock:invoices owner-7 NX PX 3600000");
@@ -238,10 +238,12 @@ class ConsoleUseTest {
     @Tag("thorough")
     void aChartShowsThePastAsSoonAsItOpens() throws Exception {
         String member = Long.toHexString(cluster.member(0).status().memberId());
-        Polling.await("the member has kept two samples", Duration.ofMinutes(2), () -> ((String) page.evaluate("""
+        Polling.await(
+                "the member has kept two samples",
+                Duration.ofMinutes(2),
+                () -> ((String) page.evaluate("""
                 member => fetch('/ui/history', { method: 'POST', headers: { 'content-type': 'application/json' },
-                  body: JSON.stringify({ member }) }).then((response) => response.text())""", member))
-                .matches("(?s)# ages \\d+,.*"));
+                  body: JSON.stringify({ member }) }).then((response) => response.text())""", member)).matches("(?s)# ages \\d+,.*"));
         // Only the first request for the metrics is answered, and one sample alone gives no rate.
         int[] requests = {0};
         try (Page fresh = browser.page(

@@ -81,7 +81,8 @@ final class ShownFigures {
         for (Matcher part = AMOUNT.matcher(text); part.find(); ) {
             double unit = UNITS.getOrDefault(part.group(3), Double.NaN);
             shown += Double.parseDouble(part.group(1).replace(",", "")) * unit;
-            lastDigit = unit / Math.pow(10, part.group(2) == null ? 0 : part.group(2).length());
+            lastDigit = unit
+                    / Math.pow(10, part.group(2) == null ? 0 : part.group(2).length());
         }
         softly.assertThat(shown > least - lastDigit && shown < most + lastDigit)
                 .as("%s is %s, and should be from %s to %s", name, text, least, most)

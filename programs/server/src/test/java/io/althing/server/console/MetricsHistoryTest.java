@@ -20,7 +20,8 @@ class MetricsHistoryTest {
         out.counter(TOPICS, "Messages.");
         messages.forEach((topic, count) -> out.sample(count, "topic", topic));
     };
-    private final MetricsSource other = out -> out.gauge("not_drawn", "Scrapes.").sample(++otherScrapes);
+    private final MetricsSource other =
+            out -> out.gauge("not_drawn", "Scrapes.").sample(++otherScrapes);
     private final MetricsHistory history = new MetricsHistory(new MetricsPage(List.of(topics, other)), () -> nanos);
 
     private void sample(Map<String, Long> counts) {
@@ -46,7 +47,10 @@ class MetricsHistoryTest {
             sample(Map.of("orders", i));
         }
 
-        assertThat(history.text()).startsWith("# ages 600000,").contains("} 41,42,").endsWith(",100\n");
+        assertThat(history.text())
+                .startsWith("# ages 600000,")
+                .contains("} 41,42,")
+                .endsWith(",100\n");
         assertThat(otherScrapes).isOne();
     }
 
