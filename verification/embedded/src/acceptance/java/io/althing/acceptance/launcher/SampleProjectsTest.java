@@ -139,8 +139,10 @@ class SampleProjectsTest {
         String home = System.getenv("JAVA_" + java + "_HOME");
         assumeTrue(home != null, "JAVA_" + java + "_HOME must name a JDK " + java);
         var command = new ArrayList<>(wrapper);
-        command.addAll(List.of("mvn", "-B", "--file=" + project, "-Dmaven.repo.local=" + repository.path(), "test"));
+        command.addAll(List.of("mvn", "-B", "-Dmaven.repo.local=" + repository.path(), "test"));
         return ChildProgram.of(command)
+                // In a folder of the checkout, Maven would use our `.mvn`.
+                .in(project)
                 .arguments(
                         "-Dalthing.version=" + ProgramFolder.version(LauncherTest.CHECKOUT),
                         "-Dalthing.platform=linux-"
