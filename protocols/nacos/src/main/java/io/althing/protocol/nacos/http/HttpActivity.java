@@ -6,21 +6,27 @@ import io.althing.platform.activity.UseType;
 import io.althing.protocol.nacos.config.NacosConfigs;
 import io.althing.protocol.nacos.wire.ClientNames;
 import io.althing.store.data.Bytes;
+import java.util.List;
 
 /// Reports the client of an HTTP request, and the file or service in its parameters, to the views of
 /// who uses what. [FileCalls] reports the files of a long poll.
 final class HttpActivity {
     private HttpActivity() {}
 
-    static void report(NacosRoute route, NacosHttpRequest call, NacosConfigs configs) {
+    static void reportClient(NacosRoute route, NacosHttpRequest call) {
         RequestActivity activity = call.activity();
         activity.operation(route.method() + " " + route.pattern());
+        activity.application(ClientNames.application(name -> call.header(name).isEmpty()
+                ? call.parameters().getOrDefault(name, List.of("")).getFirst()
+                : call.header(name)));
+        // The requests for configuration have the User-Agent of the JDK, and only a number as their version.
+        String version = call.header("Client-Version");
+        activity.library(!version.isEmpty() && Character.isDigit(version.charAt(0)) ? "Nacos-Java-Client:v" + version : version);
+    }
+
+    /// Call this after the authentication, because a subscription belongs to the user of that moment.
+    static void reportNames(NacosRoute route, NacosHttpRequest call, NacosConfigs configs) {
         try {
-            activity.application(ClientNames.application(
-                    name -> call.header(name).isEmpty() ? call.parameter(name) : call.header(name)));
-            // The requests for configuration have the User-Agent of the JDK, and only a number as their version.
-            String version = call.header("Client-Version");
-            activity.library(version.matches("[0-9].*") ? "Nacos-Java-Client:v" + version : version);
             if (route.pattern().contains("/cs/")) {
                 addFile(route, call, configs);
             } else if (route.pattern().contains("/ns/")

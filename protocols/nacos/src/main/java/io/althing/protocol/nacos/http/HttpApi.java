@@ -96,8 +96,9 @@ public final class HttpApi {
             NacosHttpRequest call = NacosHttpRequest.of(exchange, path);
             if (router.find(call.method(), call.path()) instanceof HttpRouter.Found<NacosRoute> match) {
                 route.set(match.route());
-                HttpActivity.report(match.route(), call, configs);
+                HttpActivity.reportClient(match.route(), call);
                 answer = caller(match.route(), call).thenCompose(caller -> {
+                    HttpActivity.reportNames(match.route(), call, configs);
                     var result = match.route().handler().apply(call, caller);
                     Background.logFailure(disconnected.thenRun(() -> result.cancel(false)));
                     return result;

@@ -2,6 +2,7 @@ package io.althing.protocol.redis.connection;
 
 import io.althing.feature.redis.state.command.RedisCommand;
 import io.althing.feature.redis.state.command.RedisCommands;
+import io.althing.feature.redis.state.command.RedisNumbers;
 import io.althing.feature.redis.state.command.RedisReplies;
 import io.althing.feature.redis.state.command.RedisWords;
 import io.althing.feature.redis.state.reply.RedisReply;
@@ -9,6 +10,7 @@ import io.althing.platform.activity.NameKind;
 import io.althing.platform.activity.RequestActivity;
 import io.althing.platform.activity.UseType;
 import io.althing.store.data.Bytes;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -62,18 +64,31 @@ record CommandActivity(RedisWords words) {
             request.write(NameKind.REDIS_CHANNEL, words.get(1));
             return;
         }
-        if (BlockingPop.isOne(words)) {
+        if (command.name().startsWith("flush")) {
+            request.uses(UseType.WRITE, NameKind.REDIS_KEY, Bytes.EMPTY, true);
+        } else if (BlockingPop.isOne(words)) {
             request.waits();
         }
         boolean isWrite = command.effect().isWrite()
                 || command.effect() == RedisCommand.Effect.SCRIPT
                         && !command.name().endsWith("_ro");
         UseType type = hasLocked(command.name(), reply) ? UseType.HOLD : isWrite ? UseType.WRITE : UseType.READ;
-        for (Bytes key : command.keysOf(words)) {
+        for (Bytes key : keysOf(command)) {
             request.uses(type, NameKind.REDIS_KEY, key, false);
             // The further keys of a lock's script are its queues and channels.
             type = type == UseType.HOLD ? UseType.WRITE : type;
         }
+    }
+
+    /// Returns the keys of a command, or those that a script declares.
+    private List<Bytes> keysOf(RedisCommand command) {
+        if (!command.name().startsWith("eval")) {
+            return command.keysOf(words);
+        }
+        Long count = RedisNumbers.integerOf(words.get(2));
+        return count == null || count < 0 || count > words.size() - 3
+                ? List.of()
+                : words.from(3).subList(0, count.intValue());
     }
 
     /// Returns whether the command has taken a lock, with `SET NX` and an expiry or with Redisson.
