@@ -4,20 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.acceptance.reach.DocumentedMatrix.Cell;
 import io.althing.acceptance.reach.client.ClientKind;
+import io.althing.acceptance.reach.client.DownloadedClients;
 import io.althing.acceptance.reach.client.ProbeProgram;
-import io.althing.testkit.peer.MavenClassPath;
 import io.althing.testkit.process.ChildProgram;
-import io.althing.testkit.process.ForeignPrograms;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -114,7 +110,7 @@ public final class ClientProbe implements AutoCloseable {
 
     private void round(boolean lacksAMember) throws IOException {
         if (process == null) {
-            prepareClients();
+            DownloadedClients.prepare(folder, clients, each -> SOURCES.resolve(each.className() + ".java"));
             process = program.startPiped();
         }
         List<ClientKind> tried = clients.stream()
@@ -146,29 +142,6 @@ public final class ClientProbe implements AutoCloseable {
         assertThat(differences)
                 .as("differences from the docs for %s%s", way, lacksAMember ? " while a member is stopped" : "")
                 .isEmpty();
-    }
-
-    /// Downloads the libraries of the clients, and compiles the code that uses them.
-    private void prepareClients() throws IOException {
-        Set<String> sources = new TreeSet<>();
-        for (ClientKind client : clients) {
-            client.program().ifPresent(ForeignPrograms::find);
-            if (client.project() instanceof String project) {
-                Files.writeString(
-                        folder.resolve(project), MavenClassPath.of(project).entries());
-                sources.add(SOURCES.resolve(client.className() + ".java").toString());
-            }
-        }
-        if (!sources.isEmpty()) {
-            String libraries = MavenClassPath.of("clients").entries();
-            ChildProgram.jdk("javac", "-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC", "-proc:none", "-nowarn")
-                    .arguments("-cp", libraries + File.pathSeparator + System.getProperty("java.class.path"))
-                    .arguments("-d", folder.resolve("classes").toString())
-                    .arguments(List.copyOf(sources))
-                    .limit(Duration.ofMinutes(5))
-                    .run()
-                    .orThrow();
-        }
     }
 
     @Override

@@ -21,7 +21,8 @@ final class HttpActivity {
                 : call.header(name)));
         // The requests for configuration have the User-Agent of the JDK, and only a number as their version.
         String version = call.header("Client-Version");
-        activity.library(!version.isEmpty() && Character.isDigit(version.charAt(0)) ? "Nacos-Java-Client:v" + version : version);
+        activity.library(
+                !version.isEmpty() && Character.isDigit(version.charAt(0)) ? "Nacos-Java-Client:v" + version : version);
     }
 
     /// Call this after the authentication, because a subscription belongs to the user of that moment.

@@ -1,13 +1,10 @@
 package io.althing.acceptance.reach.client;
 
 import java.io.BufferedReader;
-import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -128,44 +125,17 @@ public final class ProbeProgram {
             // Seata keeps its configuration in static fields, so each of its rows needs classes of its own.
             String key = kind == ClientKind.SEATA_NACOS ? kind.id() : project;
             if (!loaders.containsKey(key)) {
-                List<URL> urls = new ArrayList<>();
-                urls.add(folder.resolve("classes").toUri().toURL());
-                for (String jar : Files.readString(folder.resolve(project)).split(File.pathSeparator, -1)) {
-                    urls.add(Path.of(jar).toUri().toURL());
-                }
-                loaders.put(key, new ClientLoader(urls));
+                loaders.put(key, DownloadedClients.load(folder, project, ClientUse.class, Target.class));
             }
             loader = Objects.requireNonNull(loaders.get(key));
         }
         if (kind.protocol().equals("seata")) {
-            ((ClientLoader) loader).addResources(own);
+            ((DownloadedClients) loader).addResources(own);
         }
         return loader.loadClass(ProbeProgram.class.getPackageName() + "." + kind.className())
                 .asSubclass(ClientUse.class)
                 .getConstructor()
                 .newInstance();
-    }
-
-    /// Loads downloaded clients. It hides the server's libraries, because these contain other
-    /// versions of the same classes.
-    private static final class ClientLoader extends URLClassLoader {
-        static {
-            registerAsParallelCapable();
-        }
-
-        ClientLoader(List<URL> urls) {
-            super(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
-        }
-
-        void addResources(Path folder) throws IOException {
-            addURL(folder.toUri().toURL());
-        }
-
-        @Override
-        protected Class<?> findClass(String name) throws ClassNotFoundException {
-            boolean isShared = name.equals(ClientUse.class.getName()) || name.equals(Target.class.getName());
-            return isShared ? Class.forName(name) : super.findClass(name);
-        }
     }
 
     /// Runs the attempts of one client on a thread of its own.
