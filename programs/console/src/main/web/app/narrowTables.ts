@@ -1,5 +1,5 @@
 /**
- * On a phone, a table with many columns is shown as a list, in which each value has the title of its column. This
+ * On a phone, a table with many columns or with buttons is shown as a list, in which each value has the title of its column. This
  * copies the titles to the cells, where the style sheet shows them. So a page needs no code of its own for it.
  */
 
@@ -9,11 +9,11 @@ const COLUMNS_MIN = 4;
 function label(root: HTMLElement): void {
   for (const table of root.querySelectorAll<HTMLTableElement>('main:not(.overview, .lab) table')) {
     const titles = [...(table.tHead?.rows[0]?.cells ?? [])].map((cell) => cell.textContent ?? '');
-    if (titles.length < COLUMNS_MIN) continue;
+    if (titles.length < COLUMNS_MIN && !table.querySelector('td.actions')) continue;
     table.dataset['stacked'] = '';
     for (const row of table.tBodies[0]?.rows ?? []) {
       for (const cell of row.cells) {
-        const title = cell.colSpan > 1 ? '' : (titles[cell.cellIndex] ?? '');
+        const title = cell.colSpan > 1 || !cell.textContent ? '' : (titles[cell.cellIndex] ?? '');
         if (cell.dataset['title'] !== title) cell.dataset['title'] = title;
       }
     }

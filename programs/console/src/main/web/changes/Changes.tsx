@@ -30,7 +30,7 @@ function Row({ of, restored }: { of: PastChange; restored: () => void }) {
         <td><What of={of} /> <small class="quiet"><bdi>{withDates(visible(of.detail))}</bdi></small></td>
         <td><When of={of} /></td>
         <td><Who of={of} /></td>
-        <td>{kindOf(of.kind)}</td>
+        <td class="tail">{kindOf(of.kind)}</td>
         <td>
           {WITH_VERSIONS.includes(of.kind) && (
             <button type="button" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>{t('entry.history')}</button>

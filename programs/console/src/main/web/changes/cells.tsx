@@ -15,7 +15,7 @@ export function Who({ of }: { of: PastChange }) {
   return (
     <>
       <bdi>{visible(of.user) || (isOfCluster && <span class="quiet">{t('changes.byCluster')}</span>)}</bdi>
-      {of.protocol && <small class="quiet"> {t('changes.via', { protocol: of.protocol })}</small>}
+      {of.protocol && <> <small class="quiet tail">{t('changes.via', { protocol: of.protocol })}</small></>}
     </>
   );
 }

@@ -29,7 +29,7 @@ function Row(props: { of: HeldLock; isChosen: boolean; choose: () => void }) {
       </td>
       <td>
         {kindTitle(of.kind)} {!nativeKind(of.kind) && <small class="quiet tail">{term(of.recipe)}</small>}
-        {of.database > 0 && <small class="quiet tail">{t('redisLocks.database')} {of.database}</small>}
+        {of.database > 0 && <small class="quiet"> {t('redisLocks.database')} {of.database}</small>}
       </td>
       <td>
         {holder ? <Claimant of={holder} /> : <span class="quiet">{t('locks.free')}</span>}

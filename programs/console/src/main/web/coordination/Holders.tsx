@@ -20,9 +20,9 @@ export function Claimant(props: { of: LockClaim }) {
   const { label, owner, session } = props.of;
   return (
     <div class="client">
-      <ClientLine of={props.of.client} />
       {label && <bdi class="label">{visible(label)}</bdi>} <bdi class="mono">{visible(owner)}</bdi>{' '}
-      <small class="quiet mono tail">{visible(session)}</small>
+      {!owner.includes(session) && <small class="quiet mono tail">{visible(session)}</small>}
+      <ClientLine of={props.of.client} />
     </div>
   );
 }

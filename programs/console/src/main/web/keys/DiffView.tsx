@@ -20,9 +20,12 @@ function shortened(lines: readonly Line[]): (Line | null)[] {
 
 export function DiffView(props: { before: string; after: string }) {
   if (props.before === props.after) return <p class="quiet">{t('diff.same')}</p>;
+  // A value that was created or deleted has no empty line on its other side.
+  const lines = diff(props.before, props.after)
+    .filter(({ kind }) => !(kind === 'removed' && !props.before) && !(kind === 'added' && !props.after));
   return (
     <pre class="diff">
-      {shortened(diff(props.before, props.after)).map((line, i) =>
+      {shortened(lines).map((line, i) =>
         line === null ? (
           <span key={i} class="skipped">{'⋯\n'}</span>
         ) : (

@@ -56,7 +56,7 @@ export const accountEn = {
 
 export const accountZh: Record<keyof typeof accountEn, string> = {
   'login.title': '登录',
-  'login.again': '登录已失效。您输入的内容不会丢失。',
+  'login.again': '登录已失效。你输入的内容不会丢失。',
   'login.body': '此集群需要登录。使用集群自己的用户；登录状态仅在此标签页内有效，最长 24 小时。',
   'login.name': '用户',
   'login.password': '密码',
@@ -68,9 +68,9 @@ export const accountZh: Record<keyof typeof accountEn, string> = {
   'signOn.passed': '请关闭此标签页，回到原来的标签页继续。',
   'signOn.foreign': '这次登录不是从此标签页发起的，已被忽略。请重新登录。',
   'signOn.refused': '身份提供方拒绝了登录：{why}',
-  'account.anonymous': '您尚未登录。开启认证并登录后，可在这里管理自己的密码和令牌。',
-  'account.local': '您是此集群的用户。修改密码会结束您的其他登录，但不影响令牌。',
-  'account.ofProvider': '您通过单点登录进入。密码和用户组由身份提供方管理。',
+  'account.anonymous': '你尚未登录。开启认证并登录后，可在这里管理自己的密码和令牌。',
+  'account.local': '你是此集群的用户。修改密码会结束你的其他登录，但不影响令牌。',
+  'account.ofProvider': '你通过单点登录进入。密码和用户组由身份提供方管理。',
   'account.changed': '密码已修改。',
   'account.change': '修改密码',
   'account.old': '当前密码',

@@ -36,7 +36,7 @@ function Kind(props: { of: KindSpace; isChosen: boolean }) {
     const prefix = keyText(each.name);
     return (
       <tr key={`${prefix} ${each.isPrefix}`}>
-        <td class="name-column">
+        <td>
           {each.isPrefix
             ? <bdi class="mono key-name"><a href={address('space', { kind, prefix })}>{prefix}…</a></bdi>
             : <Name of={{ kind, name: each.name, isPrefix: false, isSummary: false }} />}
@@ -83,7 +83,8 @@ export function SpaceByPrefix() {
   const member = self.value?.id ?? '';
   const metrics = useLoaded(async () => (member ? parse(await metricsOf(member)) : null), `${member} ${loads}`).value;
   useLoading(!value && !failure);
-  const kinds = value?.kinds.filter((each) => kind || each.count > 0 || each.isSampled);
+  const kinds = value?.kinds.filter((each) => kind || each.count > 0 || each.isSampled)
+    .sort((a, b) => b.bytes - a.bytes);
   return (
     <>
       <div class="bar filters">

@@ -117,6 +117,7 @@ class ConsoleFiguresTest {
             return recent("redis", "recentRequests").sum() == 1 + PINGS
                     && cluster.metric(0, "etcd_debugging_mvcc_events_total") >= 5
                     && recent("etcd", "recentErrors").sum() == FAILURES
+                    && traffic.getAsJsonArray("silent").isEmpty()
                     && !traffic.getAsJsonArray("leaderChanges").isEmpty();
         });
         after = cluster.metrics(0);
@@ -312,7 +313,7 @@ class ConsoleFiguresTest {
         shown.is("fact.leases", LEASES);
         shown.isAmount("fact.connections", sample(after, "althing_client_connections"));
         shown.isAmount("fact.leaderChanges", sample(after, "etcd_server_leader_changes_seen_total"));
-        shown.is("fact.failedWrites", 0);
+        shown.isAmount("fact.failedWrites", sample(after, "etcd_server_proposals_failed_total"));
         shown.isAmount("fact.slowApplies", sample(after, "etcd_server_slow_apply_total"));
         shown.is("fact.refused", 0);
         double memory = sample(after, "process_resident_memory_bytes");

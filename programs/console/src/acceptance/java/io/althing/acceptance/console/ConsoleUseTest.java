@@ -238,12 +238,13 @@ class ConsoleUseTest {
     @Tag("thorough")
     void aChartShowsThePastAsSoonAsItOpens() throws Exception {
         String member = Long.toHexString(cluster.member(0).status().memberId());
+        String readHistory = """
+                member => fetch('/ui/history', { method: 'POST', headers: { 'content-type': 'application/json' },
+                  body: JSON.stringify({ member }) }).then((response) => response.text())""";
         Polling.await(
                 "the member has kept two samples",
                 Duration.ofMinutes(2),
-                () -> ((String) page.evaluate("""
-                member => fetch('/ui/history', { method: 'POST', headers: { 'content-type': 'application/json' },
-                  body: JSON.stringify({ member }) }).then((response) => response.text())""", member)).matches("(?s)# ages \\d+,.*"));
+                () -> page.evaluate(readHistory, member).toString().matches("(?s)# ages \\d+,.*"));
         // Only the first request for the metrics is answered, and one sample alone gives no rate.
         int[] requests = {0};
         try (Page fresh = browser.page(

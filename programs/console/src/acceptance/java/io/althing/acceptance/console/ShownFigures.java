@@ -31,7 +31,7 @@ final class ShownFigures {
               return figures;
             }""";
 
-    private static final Pattern AMOUNT = Pattern.compile("([\\d,]+(?:\\.(\\d+))?) ?([^\\d ]*)");
+    private static final Pattern AMOUNT = Pattern.compile("(\\d[\\d,]*(?:\\.(\\d+))?) ?([A-Za-zµ%]*)");
     private static final Map<String, Double> UNITS = Map.ofEntries(
             Map.entry("", 1.0),
             Map.entry("%", 0.01),
