@@ -1,6 +1,6 @@
 /**
- * On a phone, a table with many columns or with buttons is shown as a list, in which each value has the title of its column. This
- * copies the titles to the cells, where the style sheet shows them. So a page needs no code of its own for it.
+ * On a phone, a table with many columns or with buttons is shown as a list, in which each value has the title of its
+ * column. This copies the titles to the cells, where the style sheet shows them. So a page needs no code for it.
  */
 
 const PHONE = '(max-width: 640px)';

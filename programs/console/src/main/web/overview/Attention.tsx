@@ -8,11 +8,11 @@ import { WithCode } from '../parts/WithCode';
 import { count, language, t } from '../text';
 import { CHECKS, OTHER_CHECK } from '../text/checks';
 import { deadLettersAddress } from '../topics/MessageTable';
-import { problemsOf, type Problem } from './problems';
+import { isStanding, problemsOf, type Problem } from './problems';
 
 const PERIOD_MILLIS = 2_500;
 
-/** What the list shows until the user asks for all. It never leaves out an error or a problem of the user's team. */
+/** What the list shows until the user asks for all. It leaves out only warnings about the set-up. */
 const PROBLEMS_SHOWN = 3;
 const SUBJECTS_SHOWN = 3;
 
@@ -100,7 +100,7 @@ export function Attention(props: { subject?: string }) {
   const all = value?.filter((each) => props.subject === undefined || each.subject === props.subject) ?? [];
   const [isWhole, setWhole] = useState(false);
   const problems = problemsOf(all, scope.value.team, ownTeam.value !== '');
-  const first = problems.filter((each, i) => i < PROBLEMS_SHOWN || each.isOwn || each.findings[0].grade === 'FAILED');
+  const first = problems.filter((each, i) => i < PROBLEMS_SHOWN || !isStanding(each));
   const left = problems.length - first.length;
   const isCut = left > 0 || first.some((each) => each.findings.length > SUBJECTS_SHOWN);
   const passed = all.filter((each) => each.grade === 'OK').length;

@@ -9,12 +9,20 @@ export interface Problem {
   readonly isOwn: boolean;
 }
 
-/** The checks of what applications do. All others are about the cluster and its set-up. */
+/** The checks of what applications do. All others are about the cluster. */
 const OF_APPLICATIONS = ['instances', 'dead-letters', 'consumer-lag', 'topic-quota', 'transactions', 'limits'];
+
+/** The checks of how the cluster was set up. Their warnings stay for a long time, and nothing has happened. */
+const OF_SET_UP = ['members', 'auth', 'anonymous', 'encryption', 'backup', 'backup-settings'];
+
+/** Whether the list may leave a problem out until the user asks for all. */
+export function isStanding({ findings: [{ grade, check }] }: Problem): boolean {
+  return grade === 'WARNING' && OF_SET_UP.includes(check);
+}
 
 /**
  * Groups the findings that are problems, and sorts them: those of the viewer's team, errors, warnings about
- * applications, and last the warnings about the cluster.
+ * applications, other warnings, and last those about the set-up.
  *
  * @param team the selected team; empty for none
  * @param isMember whether the viewer belongs to a team. It then gets no findings about applications of others
@@ -29,5 +37,5 @@ export function problemsOf(findings: readonly Finding[], team: string, isMember:
   }
   const rank = ({ isOwn, findings: [{ grade, check }] }: Problem): number =>
     (isOwn ? 0 : 4) + (grade === 'FAILED' ? 0 : 2) + (OF_APPLICATIONS.includes(check) ? 0 : 1);
-  return [...problems.values()].sort((a, b) => rank(a) - rank(b));
+  return [...problems.values()].sort((a, b) => rank(a) - rank(b) || Number(isStanding(a)) - Number(isStanding(b)));
 }
