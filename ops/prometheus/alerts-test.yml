@@ -1,4 +1,4 @@
-# Tests of the alerts about space, backups and migrations. Run them with `promtool test rules alerts-test.yml`.
+# Tests of the alerts that need a long or a rare fault. Run them with `promtool test rules alerts-test.yml`.
 rule_files: [alerts.yml]
 tests:
   - interval: 1m
@@ -57,3 +57,42 @@ tests:
         exp_samples:
           - {labels: '{alertname="AlthingMigrationFollowerGone",name="etcd"}', value: 1}
           - {labels: '{alertname="AlthingMigrationBehind",name="consul"}', value: 1}
+  # The heap of m1 is collected regularly, and that of m2 stays full. Redis fails often, and DNS is almost unused.
+  - interval: 1m
+    input_series:
+      - {series: 'jvm_memory_max_bytes{job="althing",instance="m1"}', values: 100x30}
+      - {series: 'jvm_memory_used_bytes{job="althing",instance="m1"}', values: 95x6 40 95x6 40 95x6 40 95x6}
+      - {series: 'jvm_memory_max_bytes{job="althing",instance="m2"}', values: 100x30}
+      - {series: 'jvm_memory_used_bytes{job="althing",instance="m2"}', values: 95x30}
+      - {series: 'jvm_gc_collection_seconds_total{job="althing",instance="m1",gc="young"}', values: 0+1x30}
+      - {series: 'jvm_gc_collection_seconds_total{job="althing",instance="m2",gc="young"}', values: 0+30x30}
+      - {series: 'althing_protocol_requests_total{job="althing",protocol="redis"}', values: 0+600x30}
+      - {series: 'althing_protocol_errors_total{job="althing",protocol="redis"}', values: 0+60x30}
+      - {series: 'althing_protocol_requests_total{job="althing",protocol="etcd"}', values: 0+60000x30}
+      - {series: 'althing_protocol_errors_total{job="althing",protocol="etcd"}', values: 0+60x30}
+      - {series: 'althing_protocol_requests_total{job="althing",protocol="dns"}', values: 0+1x30}
+      - {series: 'althing_protocol_errors_total{job="althing",protocol="dns"}', values: 0+1x30}
+      - {series: 'althing_user_slowed_recently{job="althing",user="shop:team"}', values: 3x30}
+      - {series: 'althing_user_slowed_recently{job="althing",user="bank:team"}', values: 0x15 3 0x15}
+    promql_expr_test:
+      - expr: count by (alertname, instance, protocol, user) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="AlthingHeapNearlyFull",instance="m2"}', value: 1}
+          - {labels: '{alertname="AlthingGarbageCollectionBusy",instance="m2"}', value: 1}
+          - {labels: '{alertname="AlthingProtocolErrors",protocol="redis"}', value: 1}
+          - {labels: '{alertname="AlthingTeamThrottled",user="shop:team"}', value: 1}
+          - {labels: '{alertname="AlthingNotScraped"}', value: 1}
+  # Prometheus knows two of three members, and one of these targets is not a member at all.
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="althing",instance="m1"}', values: 1x30}
+      - {series: 'up{job="althing",instance="other"}', values: 1x30}
+      - {series: 'etcd_server_has_leader{job="althing",instance="m1"}', values: 1x30}
+      - {series: 'althing_members{job="althing",instance="m1",role="voter"}', values: 3x30}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="AlthingMemberNotScraped"}', value: 1}
+          - {labels: '{alertname="AlthingMetricsMissing",instance="other"}', value: 1}

@@ -9,7 +9,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} does not respond"
-          runbook: "The last line of its log has the reason. Exit code 2: wrong flag. 3: its data or its peers refuse the start. 70: fatal error while running."
+          runbook: "The last line of its log has the reason. Exit code 2: wrong flag. 3: its data or its peers refuse the start. 70: fatal error while running. If the member runs, Prometheus' page Targets shows the error, such as 401 for a wrong password."
       - alert: AlthingMajorityLost
         expr: sum by (job) (up{job=~"althing.*"} == bool 1) * 2 <= count by (job) (up{job=~"althing.*"})
         for: 1m
@@ -155,6 +155,45 @@ groups:
         annotations:
           summary: "{{ $labels.job }}: clients write to the source of the migration {{ $labels.name }} after the switch"
           runbook: "`ctl migrate status` names the writes. Point these clients at the cluster."
+      - alert: AlthingProtocolErrors
+        # The second condition keeps a few errors of an almost unused protocol from firing.
+        expr: sum by (job, protocol) (rate(althing_protocol_errors_total{job=~"althing.*"}[5m])) / sum by (job, protocol) (rate(althing_protocol_requests_total{job=~"althing.*"}[5m])) > 0.05 and sum by (job, protocol) (increase(althing_protocol_errors_total{job=~"althing.*"}[5m])) > 10
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }}: the cluster cannot serve {{ $value | humanizePercentage }} of the requests of the protocol {{ $labels.protocol }}"
+          runbook: "`ctl load` shows the errors and their clients, and `ctl doctor` the usual causes: no leader, overload, or a limit of a team."
+  - name: althing-monitoring
+    rules:
+      - alert: AlthingNotScraped
+        expr: absent(up{job=~"althing.*"})
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "Prometheus scrapes no member, so no other alert can fire"
+          runbook: "Add a scrape job whose name begins with althing. See docs/operate/monitor.md."
+      - alert: AlthingMemberNotScraped
+        expr: max by (job) (sum by (job, instance) (althing_members{job=~"althing.*"})) - count by (job) (up{job=~"althing.*"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }}: Prometheus does not know {{ $value }} of the members"
+          runbook: "Add each member of `ctl member list` to the targets of this job."
+      - alert: AlthingMetricsMissing
+        expr: up{job=~"althing.*"} == 1 unless on (job, instance) etcd_server_has_leader{job=~"althing.*"}
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} responds, but Prometheus has none of its metrics"
+          runbook: "Check that the target is a member, that its path is /metrics, and that no rule in metric_relabel_configs drops the samples."
+      - alert: AlthingMetricsHidden
+        # A member without a leader cannot check a password, and has an alert of its own.
+        expr: althing_metrics_complete{job=~"althing.*"} == 0 and on (job, instance) etcd_server_has_leader{job=~"althing.*"} == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} hides the samples about consumer groups, teams, stacks and migrations, so their alerts cannot fire"
+          runbook: "Let Prometheus log in as a user with READ on althing/metrics. See docs/operate/monitor.md."
   - name: althing-latency
     rules:
       - alert: AlthingJournalSyncSlow
@@ -222,6 +261,35 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of the heap that leases may take"
           runbook: "At 100 % new leases are refused. Find the client that leaks leases, or give all members more heap."
+      - alert: AlthingHeapNearlyFull
+        # Garbage fills a healthy heap too, but each collection then frees it.
+        expr: min_over_time(jvm_memory_used_bytes{job=~"althing.*"}[10m]) / jvm_memory_max_bytes{job=~"althing.*"} > 0.9
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }}: {{ $value | humanizePercentage }} of the heap has stayed in use for 10 minutes"
+          runbook: "The member exits when its heap is full. Give it more heap; see docs/operate/sizing.md. althing_budget_held_bytes shows which pool holds the most."
+      - alert: AlthingGarbageCollectionBusy
+        expr: sum by (job, instance) (rate(jvm_gc_collection_seconds_total{job=~"althing.*"}[5m])) > 0.25
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} spends {{ $value | humanizePercentage }} of its time on collecting garbage"
+          runbook: "Its heap is too small for the load. Give it more heap; see docs/operate/sizing.md. `ctl load` shows the busiest clients."
+      - alert: AlthingTeamQuotaNear
+        expr: max by (job, user) (althing_user_stored_bytes{job=~"althing.*"}) / max by (job, user) (althing_user_limit{job=~"althing.*",limit="stored-bytes"} > 0) > 0.8
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }}: {{ $labels.user }} stores {{ $value | humanizePercentage }} of its limit stored-bytes"
+          runbook: "At 100 % its new data is refused. `ctl space` shows its largest prefixes. Delete data, or raise the limit; see docs/operate/teams.md."
+      - alert: AlthingTeamThrottled
+        expr: max by (job, user) (max_over_time(althing_user_slowed_recently{job=~"althing.*"}[2m])) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }}: a limit has been delaying or refusing the requests of {{ $labels.user }} for 10 minutes"
+          runbook: "`ctl limit usage` shows the limit, and `ctl load` the client. Fix the client, or raise the limit; see docs/operate/teams.md."
       - alert: AlthingNoSpace
         expr: althing_alarms{job=~"althing.*",alarm="NOSPACE"} > 0
         labels: {severity: critical}

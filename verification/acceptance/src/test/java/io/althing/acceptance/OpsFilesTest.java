@@ -153,7 +153,7 @@ class OpsFilesTest {
     }
 
     @Test
-    void theAlertsAboutSpaceFireForTheRightFeature() throws Exception {
+    void theAlertsFireForTheRightSeries() throws Exception {
         Process test = tool(
                 "promtool",
                 "test",

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 
-/// `ctl init`: writes the settings, certificates and master key for the members of a new cluster. It
-/// connects to no machine.
+/// `ctl init`: writes the settings, certificates and master key for the members of a new cluster,
+/// and a set-up for Prometheus. It connects to no machine.
 final class InitCommand {
     private static final String FOLDER = "althing-cluster";
     private static final String CONFIG_FOLDER = "/etc/althing";
@@ -60,12 +60,14 @@ final class InitCommand {
         return text
                 + """
                 Clients connect with: --endpoints %s --cacert %s
+                For alerts, create the user that docs/operate/monitor.md describes, and start Prometheus with %s
                 The members' certificates are valid for %d years.
                 Keep this folder secret, and keep a copy apart from the backups: a restore needs its file %s.
                 Every client may do everything until you run 'ctl auth enable'.\
                 """.formatted(
                                 plan.endpoints(),
                                 folder.resolve(ProductionPlan.AUTHORITY_FILE),
+                                folder.resolve(PrometheusFiles.FOLDER).resolve(PrometheusFiles.SETTINGS_FILE),
                                 CertificateAuthority.MEMBER_VALIDITY.getYears(),
                                 ProductionPlan.MASTER_KEY_FILE);
     }
@@ -103,6 +105,7 @@ final class InitCommand {
         authority.writeKey(folder.resolve("ca.key"));
         authority.writeCertificate(folder.resolve(ProductionPlan.AUTHORITY_FILE));
         PrivateFiles.write(folder.resolve(ProductionPlan.MASTER_KEY_FILE), masterKey);
+        PrometheusFiles.write(plan, folder, authority);
         for (String host : plan.hosts()) {
             Path member = folder.resolve(plan.name(host));
             authority.writeCertificate(member.resolve(ProductionPlan.AUTHORITY_FILE));

@@ -59,6 +59,11 @@ record ProductionPlan(List<String> hosts, List<String> protocols, String backupT
         return hosts.stream().map(host -> url(host, CLIENT_PORT)).collect(Collectors.joining(","));
     }
 
+    /// Returns the host and the client port of each member.
+    List<String> clientAddresses() {
+        return hosts.stream().map(host -> inUrl(host) + ":" + CLIENT_PORT).toList();
+    }
+
     /// Returns the flags of `serve` for the member on this host, without their leading dashes.
     Map<String, String> flags(String host) {
         // Listen on all interfaces if the host is given as a name, because a listen URL must have an IP address.

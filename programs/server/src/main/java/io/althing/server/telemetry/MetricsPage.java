@@ -8,6 +8,10 @@ import java.util.List;
 
 /// The page `/metrics`: the metrics of all sources, one source after the other.
 public record MetricsPage(List<MetricsSource> sources) {
+    /// The metric that [MetricsAccess] sets to 0 when it leaves samples out. Without it, an alert
+    /// that has no samples would look like one that has no cause.
+    static final String COMPLETE = "althing_metrics_complete";
+
     public MetricsPage {
         sources = List.copyOf(sources);
     }
@@ -18,6 +22,8 @@ public record MetricsPage(List<MetricsSource> sources) {
         return OwnState.read(() -> {
             PrometheusText out = new PrometheusText();
             sources.forEach(source -> source.writeMetrics(out));
+            out.gauge(COMPLETE, "0 if this page lacks the samples that need a login with READ on althing/metrics.")
+                    .sample(1);
             return out.toString();
         });
     }

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 class OperatePagesTest {
     static final String FOLDER = "docs/operate/";
 
-    private static final String PRODUCTION = FOLDER + "production.md";
+    static final String PRODUCTION = FOLDER + "production.md";
     private static final String UPGRADE = FOLDER + "upgrade.md";
 
     /// The pages that are followed on every push. The others are followed every night.
@@ -113,7 +113,7 @@ class OperatePagesTest {
     }
 
     /// Returns every command in a block or a comment that has no exemption.
-    private static List<Command> toRun(String page) {
+    static List<Command> toRun(String page) {
         // Hidden commands set these variables to the real values of the examples.
         String text = page.replace("--cluster 066d3a070bf89b39", "--cluster $CLUSTER")
                 .replace("--at 2026-11-21T13:00:00Z", "--at $MOMENT")

@@ -1,0 +1,1 @@
+../../../../../../../../../ops/helm/althing/alerts.yml
