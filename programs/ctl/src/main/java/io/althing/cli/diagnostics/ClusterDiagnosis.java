@@ -99,6 +99,14 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
         return all;
     }
 
+    /// Returns whether a new leader has not finished its first round of backups, and nothing has
+    /// failed yet. The finding about the backup will then change within seconds.
+    boolean awaitsFirstBackup() {
+        return leader().map(MemberReport::metrics)
+                .filter(each -> Stream.of(RESTORABLE, BACKUP_FAILING, "althing_backup_stopped").allMatch(each::isZero))
+                .isPresent();
+    }
+
     private List<MemberStatus> statuses() {
         return members.stream()
                 .flatMap(memberReport -> memberReport.status().stream())
@@ -251,7 +259,9 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
         OptionalDouble slow = isRecent
                 ? OptionalDouble.of(metrics.sum("althing_journal_recent_sync_p99_seconds"))
                 : metrics.quantile(SYNCS, "", 0.99);
-        if (count < SYNCS_MIN || slow.isEmpty()) {
+        // A few fast syncs show that the disk can be fast. A few slow ones may be those of the start.
+        boolean isFast = isRecent && count > 0 && slow.orElseThrow() <= SYNC_WARNING_SECONDS;
+        if (!isFast && (count < SYNCS_MIN || slow.isEmpty())) {
             return topic.unknown(
                     "there were too few syncs to measure the disk: " + count,
                     "run `ctl doctor` again after the cluster has served some writes");

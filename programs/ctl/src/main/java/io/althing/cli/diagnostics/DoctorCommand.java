@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -26,11 +27,14 @@ public final class DoctorCommand extends CtlCommand {
     private static final int WARNINGS = 3;
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
 
+    /// The first backup takes two rounds, which are 10 s apart by default.
+    private static final Duration FIRST_BACKUP_WAIT = Duration.ofSeconds(30);
+
     private final Argument<Boolean> isAll = flag("-a,--all", "also show checks without problems");
 
     @Override
     public Integer call() {
-        ClusterDiagnosis diagnosis = diagnose();
+        ClusterDiagnosis diagnosis = diagnoseAfterFirstBackup();
         List<Finding> findings = new ArrayList<>(diagnosis.findings());
         if (diagnosis.isAuthOn().isPresent() && RolesCheck.appliesTo(diagnosis.members())) {
             try (Althing althing = commonOptions.connect(AlthingOptions::lazily)) {
@@ -56,6 +60,21 @@ public final class DoctorCommand extends CtlCommand {
             case UNKNOWN, WARNING -> WARNINGS;
             case FAILED -> 1;
         };
+    }
+
+    /// Operators run `doctor` right after a start. It is then too early to say whether backups work,
+    /// and both a warning and a success would mislead.
+    private ClusterDiagnosis diagnoseAfterFirstBackup() {
+        ClusterDiagnosis diagnosis = diagnose();
+        if (diagnosis.awaitsFirstBackup() && !commonOptions.isStructured()) {
+            commonOptions.printNote("waiting up to " + FIRST_BACKUP_WAIT.toSeconds() + " s for the leader's first backup");
+        }
+        long endNanos = System.nanoTime() + FIRST_BACKUP_WAIT.toNanos();
+        while (diagnosis.awaitsFirstBackup() && System.nanoTime() - endNanos < 0) {
+            LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
+            diagnosis = diagnose();
+        }
+        return diagnosis;
     }
 
     private ClusterDiagnosis diagnose() {

@@ -745,6 +745,15 @@ class ClusterDiagnosisTest {
     }
 
     @Test
+    void theFewSyncsOfANewClusterLeaveItsDiskUnknownOnlyIfTheyAreSlow() {
+        String lag = "althing_apply_lag_entries 3";
+        String few = "althing_journal_recent_syncs 10\nalthing_journal_recent_sync_p99_seconds ";
+
+        assertOnly(Finding.Grade.UNKNOWN, "disk", "too few syncs", withMetrics(lag, few + "0.3"));
+        assertThat(withMetrics(lag, few + "0.002")).allMatch(each -> each.grade() == Finding.Grade.OK);
+    }
+
+    @Test
     void freeSpaceThatIsNotReportedIsUnknown() {
         assertOnly(
                 Finding.Grade.UNKNOWN,

@@ -49,7 +49,7 @@ class MonitoringTest {
 
     /// These alerts and findings measure the machine of the test, which other tests keep busy.
     private static final Pattern OF_MACHINE =
-            Pattern.compile("AlthingJournalSyncSlow|AlthingWritesSlow|AlthingGarbageCollectionBusy|too slow");
+            Pattern.compile("Althing(JournalSyncSlow|WritesSlow|GarbageCollectionBusy)|too slow|too few syncs");
 
     /// Gives the cluster one of each thing that an alert is about. The team exceeds 80 % of its limit.
     private static final String USE = """
@@ -96,7 +96,7 @@ class MonitoringTest {
                 var other = TestCluster.start(1, "--datacenter=dc2")) {
             machines = started;
             follow(commandsOf(OperatePagesTest.PRODUCTION).stream());
-            System.out.println("DOCTOR " + Files.readString(shell.folder().resolve("doctor.out")));
+            checkDoctor();
             follow(commandsOf(OperatePagesTest.FOLDER + "monitor.md").stream()
                     .filter(each -> each.text().matches(".*ctl (role|user) .*")));
             try (var prometheus = start("althing-cluster", text -> text)) {
@@ -126,12 +126,13 @@ class MonitoringTest {
         return new RunningPrometheus(shell.folder().resolve(cluster + "/prometheus"), files, edit);
     }
 
-    /// The page runs `doctor` right after the start, and accepts only the two ports without TLS.
+    /// The page runs `doctor` right after the start. It asks the reader to accept the ports without
+    /// TLS, but on loopback not even these are reported.
     private void checkDoctor() throws IOException {
         assertThat(Files.readAllLines(shell.folder().resolve("doctor.out")))
-                .filteredOn(line -> line.matches("(warning|failed|note).*") && !OF_MACHINE.matcher(line).find())
-                .isNotEmpty()
-                .allMatch(line -> line.matches("(?i).*(zookeeper|consul).*") && line.contains("encrypt"));
+                .anyMatch(line -> line.contains("checks found no problem"))
+                .filteredOn(line -> line.matches("(unknown|warning|failed) .*"))
+                .allMatch(OF_MACHINE.asPredicate());
     }
 
     private static List<String> alertsOfCluster(RunningPrometheus prometheus) {

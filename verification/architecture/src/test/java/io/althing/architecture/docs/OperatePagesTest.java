@@ -118,7 +118,7 @@ class OperatePagesTest {
         String text = page.replace("--cluster 066d3a070bf89b39", "--cluster $CLUSTER")
                 .replace("--at 2026-11-21T13:00:00Z", "--at $MOMENT")
                 .replace("compact 1734", "compact $REVISION")
-                .replace("limit 17 ", "limit $REVISION ");
+                .replace("/limit 17", "/limit $REVISION");
         return PageCommands.of(text).stream()
                 .filter(command ->
                         command.use() != Use.MENTIONED && command.exemption().isEmpty())
