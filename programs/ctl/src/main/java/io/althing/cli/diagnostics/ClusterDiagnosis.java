@@ -103,7 +103,8 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
     /// failed yet. The finding about the backup will then change within seconds.
     boolean awaitsFirstBackup() {
         return leader().map(MemberReport::metrics)
-                .filter(each -> Stream.of(RESTORABLE, BACKUP_FAILING, "althing_backup_stopped").allMatch(each::isZero))
+                .filter(each -> Stream.of(RESTORABLE, BACKUP_FAILING, "althing_backup_stopped")
+                        .allMatch(each::isZero))
                 .isPresent();
     }
 

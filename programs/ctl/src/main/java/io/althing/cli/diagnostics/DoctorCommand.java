@@ -18,9 +18,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 
 /// The command `doctor`. It checks every member, and shows the problems and what to do about them.
 public final class DoctorCommand extends CtlCommand {
@@ -67,7 +67,8 @@ public final class DoctorCommand extends CtlCommand {
     private ClusterDiagnosis diagnoseAfterFirstBackup() {
         ClusterDiagnosis diagnosis = diagnose();
         if (diagnosis.awaitsFirstBackup() && !commonOptions.isStructured()) {
-            commonOptions.printNote("waiting up to " + FIRST_BACKUP_WAIT.toSeconds() + " s for the leader's first backup");
+            commonOptions.printNote(
+                    "waiting up to " + FIRST_BACKUP_WAIT.toSeconds() + " s for the leader's first backup");
         }
         long endNanos = System.nanoTime() + FIRST_BACKUP_WAIT.toNanos();
         while (diagnosis.awaitsFirstBackup() && System.nanoTime() - endNanos < 0) {

@@ -1,16 +1,16 @@
 package io.althing.server.ctl;
 
+import io.althing.cli.terminal.PrivateFiles;
+import io.althing.format.json.JsonTrees;
 import io.althing.server.tls.CertificateAuthority;
-import java.util.stream.Collectors;
-import java.util.HexFormat;
 import java.io.IOException;
 import java.io.InputStream;
-import io.althing.format.json.JsonTrees;
-import java.util.Objects;
-import java.nio.file.Path;
-import io.althing.cli.terminal.PrivateFiles;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.HexFormat;
+import java.util.Objects;
+import java.util.stream.Collectors;
 
 /// Writes the folder with which Prometheus monitors a cluster of `ctl init`. Its files name each
 /// other by relative paths, so the folder can be copied anywhere.
@@ -53,7 +53,8 @@ final class PrometheusFiles {
     /// Writes the files below the folder of a cluster.
     static void write(ProductionPlan plan, Path cluster, CertificateAuthority authority) throws IOException {
         Path folder = cluster.resolve(FOLDER);
-        String targets = plan.clientAddresses().stream().map(JsonTrees::write).collect(Collectors.joining(", ", "[", "]"));
+        String targets =
+                plan.clientAddresses().stream().map(JsonTrees::write).collect(Collectors.joining(", ", "[", "]"));
         PrivateFiles.write(folder.resolve(SETTINGS_FILE), SETTINGS.formatted(JsonTrees.write(jobOf(cluster)), targets));
         authority.writeCertificate(folder.resolve(ProductionPlan.AUTHORITY_FILE));
         byte[] password = new byte[PASSWORD_BYTES];

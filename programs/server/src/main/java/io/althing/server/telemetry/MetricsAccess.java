@@ -128,7 +128,8 @@ public final class MetricsAccess {
     }
 
     private static String partOf(String page, Predicate<String> isShown) {
-        return page.lines().filter(isShown)
+        return page.lines()
+                .filter(isShown)
                 .map(line -> line.startsWith(MetricsPage.COMPLETE) ? MetricsPage.COMPLETE + " 0" : line)
                 .collect(Collectors.joining("\n", MetricsSample.PARTIAL_NOTE, "\n"));
     }

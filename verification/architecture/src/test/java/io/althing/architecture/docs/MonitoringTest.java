@@ -1,29 +1,29 @@
 package io.althing.architecture.docs;
 
-import java.util.ArrayList;
-import java.time.Duration;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import java.nio.file.Files;
-import io.althing.testkit.process.ForeignPrograms;
-import java.util.function.Function;
-import java.io.IOException;
-import java.util.List;
-import java.util.Map;
-import org.junit.jupiter.api.condition.OS;
-import java.nio.file.Path;
-import java.util.regex.Pattern;
-import io.althing.testkit.process.Polling;
-import java.util.Set;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import io.althing.testkit.TestCluster;
-import org.junit.jupiter.api.Timeout;
-import java.util.TreeMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.architecture.docs.PageCommands.Command;
+import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.ForeignPrograms;
+import io.althing.testkit.process.Polling;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 
 /// Lets a real Prometheus scrape the cluster of production.md with the files of `ctl init`, and so
 /// with TLS and a login.
@@ -119,7 +119,8 @@ class MonitoringTest {
     }
 
     private void follow(Stream<Command> commands) throws Exception {
-        assertThat(shell.differences(commands.map(machines::translate).toList(), machines)).isEmpty();
+        assertThat(shell.differences(commands.map(machines::translate).toList(), machines))
+                .isEmpty();
     }
 
     private RunningPrometheus start(String cluster, Function<String, String> edit) throws IOException {
@@ -136,24 +137,32 @@ class MonitoringTest {
     }
 
     private static List<String> alertsOfCluster(RunningPrometheus prometheus) {
-        return prometheus.activeAlerts().stream().filter(OF_MACHINE.asPredicate().negate()).toList();
+        return prometheus.activeAlerts().stream()
+                .filter(OF_MACHINE.asPredicate().negate())
+                .toList();
     }
 
     private void checkHealthy(RunningPrometheus prometheus) {
         // Rates need several samples.
-        Polling.await("five scrapes of each member", LIMIT, () -> prometheus
-                .query("count_over_time(etcd_server_has_leader[5m]) >= 5")
-                .size() == 3);
+        Polling.await(
+                "five scrapes of each member",
+                LIMIT,
+                () -> prometheus
+                                .query("count_over_time(etcd_server_has_leader[5m]) >= 5")
+                                .size()
+                        == 3);
         assertThat(prometheus.alerts()).hasSizeGreaterThan(50);
         assertThat(prometheus.get("rules").findValuesAsText("health")).containsOnly("ok");
         // An alert can be pending until the first scrape, or until the first backup.
         Polling.isTrueWithin(LIMIT, () -> alertsOfCluster(prometheus).isEmpty());
         assertThat(alertsOfCluster(prometheus)).isEmpty();
-        assertThat(prometheus.query("last_over_time(ALERTS{alertstate=\"firing\"}[1h])")).isEmpty();
+        assertThat(prometheus.query("last_over_time(ALERTS{alertstate=\"firing\"}[1h])"))
+                .isEmpty();
     }
 
     private void checkWithoutLogin() throws IOException {
-        try (var anonymous = start("althing-cluster", text -> text.replaceAll(".*(basic_auth|username|password_file):.*", ""))) {
+        try (var anonymous =
+                start("althing-cluster", text -> text.replaceAll(".*(basic_auth|username|password_file):.*", ""))) {
             var expected = List.of("AlthingMetricsHidden");
             Polling.isTrueWithin(LIMIT, () -> alertsOfCluster(anonymous).equals(expected));
             assertThat(alertsOfCluster(anonymous)).isEqualTo(expected);
@@ -168,8 +177,10 @@ class MonitoringTest {
             assertThat(primary.isDeclared(metric)).as(metric).isTrue();
         });
         Polling.isTrueWithin(LIMIT, Duration.ofSeconds(1), () -> {
-            lacking.values().forEach(parts -> parts.removeIf(
-                    part -> !primary.query(part).isEmpty() || !standby.query(part).isEmpty()));
+            lacking.values()
+                    .forEach(
+                            parts -> parts.removeIf(part -> !primary.query(part).isEmpty()
+                                    || !standby.query(part).isEmpty()));
             lacking.values().removeIf(List::isEmpty);
             return lacking.isEmpty();
         });
@@ -182,7 +193,11 @@ class MonitoringTest {
         List<String> parts = new ArrayList<>();
         SELECTOR.matcher(expression).results().forEach(each -> parts.add(each.group()));
         if (!OF_ABSENCE.contains(name)) {
-            parts.add(THRESHOLD.matcher(expression).replaceAll("!= NaN").replace(" <= ", " + ").replace(" unless ", " or "));
+            parts.add(THRESHOLD
+                    .matcher(expression)
+                    .replaceAll("!= NaN")
+                    .replace(" <= ", " + ")
+                    .replace(" unless ", " or "));
         }
         return parts;
     }
