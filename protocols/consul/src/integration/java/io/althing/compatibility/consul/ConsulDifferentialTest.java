@@ -96,9 +96,11 @@ class ConsulDifferentialTest {
     private HttpResponse<String> send(SecuredServer server, String token, String request) {
         String index = "";
         if (request.contains("$INDEX")) {
-            String found =
-                    server.send(token, "GET " + request.split("[ ?]", 3)[1]).body();
-            index = found.isEmpty() ? "7" : found.replaceAll("(?s).*\"ModifyIndex\": ?(\\d+).*", "$1");
+            String read = request.startsWith("PUT txn")
+                    ? request.replaceFirst("\"(delete-)?cas\"", "\"get\"").replace("$INDEX", "0")
+                    : "GET " + request.split("[ ?]", 3)[1];
+            String found = server.send(token, read).body();
+            index = found.contains("ModifyIndex") ? found.replaceAll("(?s).*\"ModifyIndex\": ?(\\d+).*", "$1") : "7";
         }
         var response = server.send(
                 token,
@@ -123,8 +125,19 @@ class ConsulDifferentialTest {
                     .formatted(request, actual.statusCode(), actual.body(), expected.statusCode(), expected.body()));
         } else if (expected.statusCode() == 200) {
             compare(request + " ", parsed(expected), parsed(actual));
+        } else if (expected.statusCode() == 409
+                && request.startsWith("PUT txn")
+                && !failures(expected).contains(failures(actual).getFirst())) {
+            differences.add(request + ": 409 " + actual.body() + ", not the failures " + failures(expected));
         }
         return expected.statusCode() == 200 && actual.statusCode() == 200;
+    }
+
+    /// Consul goes on after a failed operation and reports all failures. A member reports one or more.
+    private static List<Integer> failures(HttpResponse<String> transaction) {
+        return parsed(transaction).getAsJsonObject().getAsJsonArray("Errors").asList().stream()
+                .map(error -> error.getAsJsonObject().get("OpIndex").getAsInt())
+                .toList();
     }
 
     private static JsonElement parsed(HttpResponse<String> response) {
@@ -243,6 +256,30 @@ class ConsulDifferentialTest {
                 // One server may have accepted the write.
                 Stream.of(consul, member).forEach(server -> send(server, MANAGEMENT, steps.getLast()));
             }
+        }
+    }
+
+    @Test
+    void transactionsChangeTheRegistryAlike() {
+        var transactions = new RegistryTransactions(new Random(5));
+        for (int i = 0; i < 4 * EFFORT * EFFORT; i++) {
+            String node = "t" + i;
+            int before = differences.size();
+            for (String body : transactions.generate()) {
+                String request = "PUT txn " + body.replace("$NODE", node);
+                compare(MANAGEMENT, request);
+                if (differences.size() == before) {
+                    Stream.of("catalog/node/", "health/node/", "kv/")
+                            .forEach(path -> compare(MANAGEMENT, "GET " + path + node));
+                    differences.subList(before, differences.size()).replaceAll(each -> each + " after " + request);
+                }
+                if (differences.size() > before) {
+                    // The states of the servers may differ from here on.
+                    break;
+                }
+            }
+            compare(MANAGEMENT, "PUT catalog/deregister {'Node':'" + node + "'}");
+            compare(MANAGEMENT, "DELETE kv/" + node);
         }
     }
 

@@ -134,6 +134,9 @@ final class ExpressionParser {
         if (first.kind() != Token.Kind.WORD) {
             throw Token.refused("\"" + first.text() + "\" is not a field name");
         }
+        if (first.text().contains("..")) {
+            throw Token.refused("\"" + first.text() + "\" has no field name between two dots");
+        }
         List<String> names = new ArrayList<>(List.of(first.text().split("\\.", -1)));
         while (skip("[")) {
             names.add(value());

@@ -143,6 +143,10 @@ public final class JsonFields {
             if (!value.isTextual()) {
                 return Duration.ofNanos(value.decimalValue().longValueExact());
             }
+            // A text such as "15" is meant as seconds. As nanoseconds, it would turn a lock delay off.
+            if (value.asText().matches("[+-]?0*+\\d++")) {
+                throw new NumberFormatException("the unit is missing");
+            }
             Duration unsigned = GoDuration.parse(value.asText().replaceFirst("^[+-]", ""));
             return value.asText().startsWith("-") ? unsigned.negated() : unsigned;
         } catch (ArithmeticException | NumberFormatException _) {

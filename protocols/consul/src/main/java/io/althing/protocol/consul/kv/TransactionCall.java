@@ -40,8 +40,8 @@ import org.jspecify.annotations.Nullable;
 /// Executes one `/v1/txn` request over keys, nodes, services and checks. Either all writes take
 /// effect, in one revision, or none does.
 ///
-/// An operation that only reads the registry sees the state from just before the transaction. If an
-/// earlier operation changes the registry, the read sees the state after the transaction instead.
+/// An operation that only reads the registry sees the state from just before the transaction, with
+/// the changes of the earlier operations. If it finds nothing, the transaction fails.
 final class TransactionCall {
     private final ApiCall call;
     private final List<TransactionStep> steps;
@@ -56,6 +56,10 @@ final class TransactionCall {
     /// The results, by the position of their operation in [#steps]. `errors` has the same keys.
     private final SortedMap<Integer, Iterable<ObjectNode>> results = new TreeMap<>();
     private final SortedMap<Integer, String> errors = new TreeMap<>();
+
+    /// The results that are not read from the registry after the transaction, because a later
+    /// operation changes or deletes their entry.
+    private final SortedMap<Integer, TransactionStep.Found> superseded = new TreeMap<>();
 
     private TransactionCall(ApiCall call, List<TransactionStep> steps) {
         this.call = call;
@@ -96,17 +100,18 @@ final class TransactionCall {
                     if (change != null) {
                         changes.add(new KnownSpellings(registry).of(change));
                         changePositions.add(i);
-                    } else if (changes.isEmpty()) {
-                        var found = find(result, registry);
+                    } else {
+                        var found = find(result, new RegistryPreview(registry, changes));
                         if (found == null) {
                             errors.put(i, subject + " doesn't exist");
-                        } else {
+                        } else if (changes.isEmpty()) {
                             results.put(i, List.of(found));
                         }
                     }
                 }
             }
         }
+        findSuperseded(registry);
         if (changes.isEmpty() && onKeys.stream().noneMatch(each -> each.verb().isWrite())) {
             checkReads(store);
             collect(new ConsulView(store.keys(ConsulModule.NUMBER).charging(budget)).read(onKeys));
@@ -118,7 +123,21 @@ final class TransactionCall {
         }
     }
 
-    private @Nullable ObjectNode find(TransactionStep.Result result, RegistryView registry) {
+    private void findSuperseded(RegistryView registry) {
+        var atEnd = new RegistryPreview(registry, changes);
+        int done = 0;
+        for (int i = 0; i < steps.size() && done < changes.size(); i++) {
+            done += changePositions.get(done) == i ? 1 : 0;
+            if (done > 0 && done < changes.size() && steps.get(i) instanceof OnRegistry step) {
+                var found = step.result().in(new RegistryPreview(registry, changes.subList(0, done)));
+                if (found != null && !found.equals(step.result().in(atEnd))) {
+                    superseded.put(i, found);
+                }
+            }
+        }
+    }
+
+    private @Nullable ObjectNode find(TransactionStep.Result result, RegistryPreview registry) {
         var found = result.in(registry);
         if (found == null || call.permissions().hides(found.name())) {
             return null;
@@ -167,7 +186,7 @@ final class TransactionCall {
                     }
                     collect(refused);
                 }
-                case CommandResult.ModuleResult(var _, RegistryResponse.Done _) -> readChanges();
+                case CommandResult.ModuleResult(var _, RegistryResponse.Done done) -> readChanges(done.revision());
                 default -> throw new ApiException(500, "the transaction was refused: " + each);
             }
         }
@@ -192,6 +211,9 @@ final class TransactionCall {
     private void writeWithout(int change) {
         changes.remove(change);
         changePositions.remove(/* index */ change);
+        if (changes.isEmpty()) {
+            readChanges(0);
+        }
         if (changes.isEmpty() && onKeys.isEmpty()) {
             respond();
         } else {
@@ -233,9 +255,9 @@ final class TransactionCall {
                     case CHANGED -> "failed to change " + subject + ", index is stale";
                     case NO_SUCH_NODE, NO_SUCH_INSTANCE, NO_SUCH_CHECK ->
                         "failed to change " + subject + ", \"" + refused.name() + "\" doesn't exist";
-                    case TOO_MANY_SPELLINGS, FULL ->
+                    case TOO_MANY_SPELLINGS, FULL, INVALID, TOO_LARGE ->
                         RegistryProposer.error(refused).getMessage();
-                    case NO_SUCH_LEASE, CHECK_IS_CRITICAL, INVALID, TOO_LARGE ->
+                    case NO_SUCH_LEASE, CHECK_IS_CRITICAL ->
                         "failed to change " + subject + ": " + refused.reason();
                 });
     }
@@ -243,16 +265,27 @@ final class TransactionCall {
     /// Reads the results of the registry operations, after this member has applied the transaction.
     /// As in Consul, results that the caller may not read are left out. An error would wrongly
     /// suggest that nothing has changed.
-    private void readChanges() {
-        var registry = new RegistryView(call.member().store().keys(RegistryModule.NUMBER));
-        for (int i = changePositions.getFirst(); i < steps.size(); i++) {
+    private void readChanges(long revision) {
+        var registry =
+                new RegistryPreview(new RegistryView(call.member().store().keys(RegistryModule.NUMBER)), List.of());
+        for (int i = 0; i < steps.size(); i++) {
             if (steps.get(i) instanceof OnRegistry(var _, var _, var result) && !results.containsKey(i)) {
-                var found = result.in(registry);
+                var found = superseded.containsKey(i) ? withRevision(superseded.get(i), revision) : result.in(registry);
                 results.put(
                         i,
                         found != null && call.permissions().allows(found.name()) ? List.of(found.json()) : List.of());
             }
         }
+    }
+
+    private static TransactionStep.Found withRevision(TransactionStep.Found found, long revision) {
+        var entry = (ObjectNode) found.json().elements().next();
+        for (String field : List.of("CreateIndex", "ModifyIndex")) {
+            if (entry.path(field).asLong() == RegistryPreview.PENDING) {
+                entry.put(field, revision);
+            }
+        }
+        return found;
     }
 
     private ApiResponse success() {
@@ -264,7 +297,6 @@ final class TransactionCall {
     }
 
     private void respond() {
-
         if (errors.isEmpty()) {
             call.respond(success());
             return;

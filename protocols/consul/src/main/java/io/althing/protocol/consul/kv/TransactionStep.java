@@ -3,7 +3,6 @@ package io.althing.protocol.consul.kv;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.consul.state.KvOperation;
 import io.althing.feature.registry.state.RegistryOperation;
-import io.althing.feature.registry.state.RegistryView;
 import io.althing.store.data.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +26,7 @@ sealed interface TransactionStep {
 
         /// Returns the result in this state of the registry, or null if there is none.
         @Nullable
-        Found in(RegistryView view);
+        Found in(RegistryPreview registry);
     }
 
     /// The result of an operation.

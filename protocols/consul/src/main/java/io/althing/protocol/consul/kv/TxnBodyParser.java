@@ -178,21 +178,11 @@ final class TxnBodyParser {
         };
         String subject = "node \"" + (name.isEmpty() ? id : name) + "\"";
         return step(change, subject, view -> {
-            Registered<Node> node = find(view, name, id);
+            Registered<Node> node = name.isEmpty() ? view.nodeWithId(id) : view.node(name);
             return node == null
                     ? null
                     : found(RegistryView.nodeName(node.value().name()), "Node", nodeJson.of(node));
         });
-    }
-
-    private static @Nullable Registered<Node> find(RegistryView view, String name, String id) {
-        if (!name.isEmpty()) {
-            return view.node(view.spellingOfNode(name));
-        }
-        return view.nodes().stream()
-                .filter(node -> node.value().id().equalsIgnoreCase(id))
-                .findFirst()
-                .orElse(null);
     }
 
     private TransactionStep onService(String verb, String node, JsonFields fields) {
@@ -209,7 +199,7 @@ final class TxnBodyParser {
         };
         String subject = "service \"" + id.name() + "\" on node \"" + node + "\"";
         return step(change, subject, view -> {
-            var instance = view.instance(view.spelling(id));
+            var instance = view.instance(id);
             return instance == null ? null : found(name(node, instance), "Service", ServiceJson.of(instance));
         });
     }
@@ -232,11 +222,11 @@ final class TxnBodyParser {
             default -> throw unknownVerb("Check", verb);
         };
         return step(change, "check \"" + id.name() + "\" on node \"" + id.node() + "\"", view -> {
-            CheckId known = view.spelling(id);
-            var check = view.check(known);
+            var check = view.check(id);
             if (check == null) {
                 return null;
             }
+            CheckId known = check.value().id();
             var instance =
                     view.instance(new InstanceId(known.node(), check.value().instance()));
             ObjectNode json = CheckJson.of(

@@ -61,6 +61,7 @@ class IgnoredOptionsTest {
         400 | SessionName        | PUT catalog/register {'Node':'a','Check':{'Definition':{'SessionName':'s'}}}
         400 | Service            | PUT catalog/deregister {'Node':'a','Service':'web'}
         400 | Namespace          | PUT session/create {'Namespace':'team'}
+        400 | invalid duration   | PUT session/create {'LockDelay':'15'}
         400 | KV.Partition       | PUT txn [{'KV':{'Verb':'set','Key':'a','Partition':'p'}}]
         400 | only one           | PUT txn [{'KV':{'Verb':'set','Key':'a'},'Node':{'Verb':'delete','Node':{}}}]
         400 | Service.Peer       | POST query {'Service':{'Service':'a','Peer':'east'}}

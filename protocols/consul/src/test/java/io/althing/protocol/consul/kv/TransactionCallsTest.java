@@ -118,6 +118,30 @@ class TransactionCallsTest {
     }
 
     @Test
+    void aReadOfAMissingEntryAfterAChangeFailsTheTransaction() throws Exception {
+        assertThat(errors(kv("set", "g", ""), node("set", "n3"), service("get", "n3", "web-1")))
+                .containsExactly("2 service \"web-1\" on node \"n3\" doesn't exist");
+        assertThat(errors(node("set", "n3"), node("delete", "n3"), node("get", "n3")))
+                .containsExactly("2 node \"n3\" doesn't exist");
+        assertThat(CONSUL.get("/v1/kv/g").statusCode()).isEqualTo(404);
+    }
+
+    @Test
+    void eachResultShowsTheEntryAsItsOwnOperationLeftIt() throws Exception {
+        var results = results(
+                node("set", "n4"), node("get", "n4"), node("set", "n4").replace("10.0.0.1", "10.0.0.2"));
+
+        var nodes = results.asList().stream()
+                .map(each -> each.getAsJsonObject().getAsJsonObject("Node"))
+                .toList();
+        assertThat(nodes)
+                .extracting(each -> each.get("Address").getAsString())
+                .containsExactly("10.0.0.1", "10.0.0.1", "10.0.0.2");
+        assertThat(nodes.getFirst().get("ModifyIndex")).isEqualTo(nodes.getLast().get("ModifyIndex"));
+        assertThat(results(node("delete", "absent"), node("get", "n4"))).hasSize(1);
+    }
+
+    @Test
     void aRefusalOfTheRegistryTakesBackTheKeys() throws Exception {
         assertThat(errors(kv("set", "e", ""), kv("set", "f", ""), service("set", "unknown", "web-1")))
                 .containsExactly("2 failed to change service \"web-1\" on node \"unknown\", \"unknown\" doesn't exist");
