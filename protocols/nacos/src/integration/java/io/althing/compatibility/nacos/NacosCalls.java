@@ -60,6 +60,45 @@ record NacosCalls(Random random, List<Integer> openPorts) {
         return Stream.concat(Stream.of(files), searches.limit(6)).toList();
     }
 
+    /// Returns changes of a file, each followed by a read of its history. [NacosWireClient] resolves
+    /// `$ENTRY0` to the id of the newest entry of that history, and `$FILE` to the id of the file.
+    List<List<Step>> history() {
+        var file = with(Map.of(), "dataId", "app.yaml", "group", "orders", "tenant", "$CASE");
+        var type = pick(random, "yaml", "text");
+        return Stream.generate(() -> List.of(
+                        random.nextInt(4) == 0
+                                ? http("removeFirst", "DELETE", "/v1/cs/configs", file)
+                                : http(
+                                        "publishFirst",
+                                        "POST",
+                                        "/v1/cs/configs",
+                                        with(file, "content", pick(random, TEXTS), "type", type, "appName", "shop")),
+                        historyRead(),
+                        historyRead()))
+                .limit(5)
+                .toList();
+    }
+
+    private Step historyRead() {
+        int version = random.nextInt(1, 4);
+        String path = List.of("/v1", "/v2", "/v3/admin").get(version - 1) + "/cs/history";
+        var tenant = with(Map.of(), version == 1 ? "tenant" : "namespaceId", "$CASE");
+        var file = with(tenant, "dataId", rarely("other", "app.yaml"), version == 3 ? "groupName" : "group", "orders");
+        var boundaries = new Boundaries(random);
+        var page = with(file, "pageNo", boundaries.sometimes(1, () -> boundaries.integer(2)));
+        page.put("pageSize", boundaries.sometimes(pick(random, 2, 10), () -> boundaries.integer(500)));
+        Object entry = rarely(pick(random, -1L, 0L, Long.MAX_VALUE), "$ENTRY" + random.nextInt(2));
+        return switch (random.nextInt(6)) {
+            case 0, 1 ->
+                version == 1
+                        ? http("historyList", "GET", path, with(page, "search", "accurate"))
+                        : http("historyList", "GET", path + "/list", page);
+            case 2, 3 -> http("historyEntry", "GET", path, with(file, "nid", entry));
+            case 4 -> http("historyPrevious", "GET", path + "/previous", with(file, "id", "$FILE"));
+            default -> http("historyFiles", "GET", path + "/configs", tenant);
+        };
+    }
+
     /// Returns one write with a boundary value in one field, and a read of its effect.
     List<List<Step>> boundary() {
         var boundaries = new Boundaries(random);

@@ -103,7 +103,7 @@ class NacosDifferentialTest {
         /// Publishes a file that no generated call uses, and waits until Nacos serves it.
         private void publishMarker() {
             Map<String, Object> file =
-                    Map.of("dataId", UUID.randomUUID(), "group", "markers", "tenant", "$CASE", "content", "marker");
+                    Map.of("dataId", UUID.randomUUID(), "group", "markers", "tenant", "markers", "content", "marker");
             write(NacosCalls.http("publish", "POST", "/v1/cs/configs", file));
             Step read = NacosCalls.http("read", "GET", "/v1/cs/configs", file);
             Polling.await(
@@ -131,6 +131,11 @@ class NacosDifferentialTest {
     @Test
     void callsWithPatternsAgree() {
         compare(48, tenant -> new SerialWriter(original(tenant)), NacosCalls::searches);
+    }
+
+    @Test
+    void historiesAgree() {
+        compare(48, tenant -> new SerialWriter(original(tenant)), NacosCalls::history);
     }
 
     @Test

@@ -19,9 +19,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 
 /// Sends the messages of Nacos' clients. It has no cache, and returns each field.
 final class NacosWireClient implements CallSequences.Client, StreamObserver<Payload> {
+    private static final Pattern ID = Pattern.compile("\\$ENTRY(\\d)|\\$FILE");
+
     private final String tenant;
     private final int httpPort;
     private final ManagedChannel channel;
@@ -92,8 +95,7 @@ final class NacosWireClient implements CallSequences.Client, StreamObserver<Payl
             default ->
                 HttpResults.send(
                         step.method(),
-                        "http://127.0.0.1:" + httpPort + "/nacos"
-                                + step.target().replace("$CASE", tenant),
+                        url(withIds(step.target())),
                         body,
                         "Content-Type",
                         "application/x-www-form-urlencoded",
@@ -103,7 +105,7 @@ final class NacosWireClient implements CallSequences.Client, StreamObserver<Payl
                         "true");
         };
         return HttpResults.normalise(result, (name, value) -> switch (name) {
-            case "id", "createTime", "modifyTime" -> "set";
+            case "id", "createTime", "modifyTime", "createdTime", "lastModifiedTime" -> "set";
             case "lastModified", "last-modified", "lastRefTime", "requestId" -> value.equals(0) ? value : "set";
             case "address" -> value.toString().replace(":" + httpPort, ":PORT");
             case "port" -> step.name().equals("nodes") && value.equals(httpPort) ? "PORT" : value;
@@ -111,6 +113,23 @@ final class NacosWireClient implements CallSequences.Client, StreamObserver<Payl
                 value instanceof List<?> list
                         ? HttpResults.sorted(list, "port", "clusterName", "name", "dataId")
                         : value;
+        });
+    }
+
+    private String url(String target) {
+        return "http://127.0.0.1:" + httpPort + "/nacos" + target.replace("$CASE", tenant);
+    }
+
+    /// Replaces the placeholders of [NacosCalls#history] by this server's ids. An id that does not
+    /// exist becomes one that no server has issued.
+    private String withIds(String target) {
+        return ID.matcher(target).replaceAll(found -> {
+            String path = found.group(1) == null ? "/v3/admin/cs/config" : "/v3/admin/cs/history/list";
+            var result = HttpResults.send(
+                    "GET", url(path + "?namespaceId=$CASE&groupName=orders&dataId=app.yaml"), "", "Accept", "*/*");
+            String id = HttpResults.at(
+                    result, found.group(1) == null ? "/body/data/id" : "/body/data/pageItems/" + found.group(1) + "/id");
+            return id.isEmpty() ? "999999999" : id;
         });
     }
 

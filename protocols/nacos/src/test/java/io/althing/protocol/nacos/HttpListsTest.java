@@ -92,6 +92,10 @@ class HttpListsTest {
         assertThat(get("/v2/cs/history?nid=" + oldest + "&" + file)).contains("\"opType\":\"I\"");
         assertThat(get("/v1/cs/history/previous?" + file)).contains("second");
         assertThat(get("/v1/cs/history?nid=999999&" + file)).startsWith("404 ");
+        publish("past", "b", "content=kept&type=yaml");
+        assertThat(get("/v1/cs/history/configs?tenant=past"))
+                .contains("\"dataId\":\"b\"", "\"type\":\"yaml\"")
+                .doesNotContain("\"dataId\":\"a\"", "kept");
     }
 
     @Test

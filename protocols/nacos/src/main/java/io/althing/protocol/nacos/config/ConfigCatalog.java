@@ -80,14 +80,16 @@ public record ConfigCatalog(NacosConfigs configs) {
         return filter.matches(file);
     }
 
-    /// Returns the files of a tenant that have a history, including removed files.
-    public CompletableFuture<List<NamespaceId>> known(Caller caller, String tenant) {
+    /// Describes the current release of each file of a tenant.
+    ///
+    /// @param summary must not keep the text of the file, because the list has no limit on its size
+    public <T> CompletableFuture<List<T>> summaries(Caller caller, String tenant, Function<Release, T> summary) {
         return configs.access()
                 .list(
                         caller,
                         reader -> files(reader, caller, tenant)
-                                .filter(id ->
-                                        !reader.history(id, Long.MAX_VALUE, 1).isEmpty())
+                                .filter(id -> reader.current(id).release() != 0)
+                                .map(id -> summary.apply(current(reader, id)))
                                 .toList());
     }
 

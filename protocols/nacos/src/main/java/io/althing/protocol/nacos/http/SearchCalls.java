@@ -71,9 +71,16 @@ record SearchCalls(NacosConfigs configs, ConfigCatalog catalog) {
     }
 
     private CompletableFuture<NacosHttpResponse> known(NacosHttpRequest call, Caller caller) {
-        return catalog.known(caller, call.tenant())
-                .thenApply(all ->
-                        call.respond(all.stream().map(id -> names(call, id)).toList()));
+        return catalog.summaries(caller, call.tenant(), release -> summary(call, release))
+                .thenApply(call::respond);
+    }
+
+    private static Map<String, Object> summary(NacosHttpRequest call, Release release) {
+        Map<String, Object> fields = names(call, release.namespace());
+        Map<String, String> ofFile = NacosConfigFile.fields(release.file());
+        List.of("appName", "type").forEach(name -> fields.put(name, ofFile.get(name)));
+        fields.put(call.version() == 3 ? "modifyTime" : "lastModified", release.note().millis());
+        return fields;
     }
 
     private CompletableFuture<NacosHttpResponse> history(NacosHttpRequest call, Caller caller) {
@@ -130,6 +137,9 @@ record SearchCalls(NacosConfigs configs, ConfigCatalog catalog) {
         fields.put("opType", change.operation());
         fields.put("srcUser", release.note().user());
         fields.put("publishType", "formal");
+        fields.put("grayName", "");
+        // Nacos' tools take the type from here when they roll a file back.
+        fields.put("extInfo", "{\"type\":\"" + fields.get("type") + "\"}");
         if (call.version() == 3) {
             fields.putAll(Map.of("createTime", millis, "modifyTime", millis));
         } else {
