@@ -14,6 +14,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.seata.core.model.BranchStatus;
 import org.apache.seata.core.model.BranchType;
+import org.apache.seata.core.protocol.AbstractMessage;
+import org.apache.seata.core.protocol.AbstractResultMessage;
 import org.apache.seata.core.protocol.RegisterRMRequest;
 import org.apache.seata.core.protocol.ResultCode;
 import org.apache.seata.core.protocol.transaction.AbstractBranchEndRequest;
@@ -49,6 +51,8 @@ final class SeataApplication implements AutoCloseable {
     ///
     /// @param slot selects one of the application's transactions
     /// @param data the application data. With `failing`, commits fail; with `stuck`, rollbacks do.
+    ///     With `dirty`, rollbacks fail for good.
+    /// @param merged how many requests share the frame of the call; 0 sends it unmerged
     record Call(
             Action action,
             int slot,
@@ -58,12 +62,14 @@ final class SeataApplication implements AutoCloseable {
             String data,
             BranchStatus report,
             Begin begin,
+            int merged,
             String strangeId) {}
 
     /// @param timeoutMillis is at least a minute, or at most 1 ms for [Action#EXPIRE]
     record Begin(String name, int timeoutMillis) {}
 
     private static final ObjectMapper JSON = new ObjectMapper();
+    private static final String UNKNOWN_XID = "127.0.0.1:8091:1";
 
     private final String name;
     private final SeataWireClient manager;
@@ -77,6 +83,11 @@ final class SeataApplication implements AutoCloseable {
     private final List<AbstractBranchEndRequest> received = new CopyOnWriteArrayList<>();
     private final Map<Long, String> registeredData = new ConcurrentHashMap<>();
     private volatile boolean isRepaired;
+
+    /// How many requests share the next frame, and the responses to the added ones.
+    private int merged;
+
+    private List<?> mergedResponses = List.of();
 
     SeataApplication(String name, int port) throws IOException {
         this.name = name;
@@ -94,6 +105,9 @@ final class SeataApplication implements AutoCloseable {
 
     private BranchStatus endBranch(AbstractBranchEndRequest request) {
         received.add(request);
+        if (registeredData.get(request.getBranchId()).contains("dirty")) {
+            return BranchStatus.PhaseTwo_RollbackFailed_Unretryable;
+        }
         boolean fails = !isRepaired
                 && registeredData
                         .get(request.getBranchId())
@@ -106,8 +120,10 @@ final class SeataApplication implements AutoCloseable {
 
     /// Returns all fields of the response. A slot without a transaction has an unknown id.
     Map<Object, Object> run(Call call) {
-        String xid = slots.getOrDefault(call.slot, "127.0.0.1:8091:1");
-        return fields(
+        String xid = slots.getOrDefault(call.slot, UNKNOWN_XID);
+        merged = call.merged;
+        mergedResponses = List.of();
+        Map<Object, Object> response = fields(
                 switch (call.action) {
                     case BEGIN -> begin(call.slot, call.begin);
                     case STRANGER ->
@@ -122,14 +138,14 @@ final class SeataApplication implements AutoCloseable {
                         yield begun;
                     }
                     case REGISTER -> register(xid, call);
-                    case LOCKABLE -> resources.call(branch(new GlobalLockQueryRequest(), xid, call));
+                    case LOCKABLE -> send(resources, branch(new GlobalLockQueryRequest(), xid, call));
                     case REPORT -> {
                         var report = lastBranches.getOrDefault(xid, new BranchReportRequest());
                         lastBranches.remove(xid);
                         report.setXid(xid);
                         report.setStatus(call.report);
                         report.setApplicationData(reportedData(call, report));
-                        yield resources.call(report);
+                        yield send(resources, report);
                     }
                     case STATUS -> global(new GlobalStatusRequest(), xid);
                     case COMMIT -> {
@@ -142,6 +158,36 @@ final class SeataApplication implements AutoCloseable {
                         yield global(new GlobalRollbackRequest(), xid);
                     }
                 });
+        response.put("merged", mergedResponses);
+        return response;
+    }
+
+    /// Sends a request. If the call is merged, the request is in the middle of the frame, between
+    /// queries whose responses have different types and lengths.
+    private Object send(SeataWireClient client, AbstractMessage request) {
+        int count = merged;
+        merged = 0;
+        if (count == 0) {
+            return client.call(request);
+        }
+        List<AbstractMessage> all = new ArrayList<>();
+        for (int i = 1; i < count; i++) {
+            var status = new GlobalStatusRequest();
+            status.setXid(UNKNOWN_XID);
+            var lockable = new GlobalLockQueryRequest();
+            lockable.setXid(UNKNOWN_XID);
+            lockable.setResourceId(name + "unused");
+            lockable.setLockKey("a:" + i);
+            all.add(i % 3 == 0 ? status : lockable);
+        }
+        all.add(count / 2, request);
+        List<AbstractResultMessage> responses = new ArrayList<>(client.callMerged(all));
+        if (responses.size() != count) {
+            throw new IllegalStateException(count + " merged requests got " + responses.size() + " responses");
+        }
+        Object own = responses.remove(count / 2);
+        mergedResponses = responses.stream().map(this::fields).toList();
+        return own;
     }
 
     /// In Seata, a report without data erases the branch's data. A rollback that is being retried
@@ -157,14 +203,14 @@ final class SeataApplication implements AutoCloseable {
         var request = new GlobalBeginRequest();
         request.setTransactionName(begin.name);
         request.setTimeout(begin.timeoutMillis);
-        var response = (GlobalBeginResponse) manager.call(request);
+        var response = (GlobalBeginResponse) send(manager, request);
         transactions.add(response.getXid());
         slots.put(slot, response.getXid());
         return response;
     }
 
     private Object register(String xid, Call call) {
-        var response = (BranchRegisterResponse) resources.call(branch(new BranchRegisterRequest(), xid, call));
+        var response = (BranchRegisterResponse) send(resources, branch(new BranchRegisterRequest(), xid, call));
         if (response.getResultCode() == ResultCode.Success) {
             branches.add(response.getBranchId());
             registeredData.put(response.getBranchId(), String.valueOf(call.data));
@@ -187,7 +233,7 @@ final class SeataApplication implements AutoCloseable {
 
     private AbstractGlobalEndResponse global(AbstractGlobalEndRequest request, String xid) {
         request.setXid(xid);
-        return (AbstractGlobalEndResponse) manager.call(request);
+        return (AbstractGlobalEndResponse) send(manager, request);
     }
 
     private boolean isOver(String xid) {

@@ -15,6 +15,7 @@ import io.althing.testkit.TestCluster;
 import io.althing.testkit.peer.NewerClients;
 import io.althing.testkit.peer.PeerServers;
 import io.althing.testkit.peer.SeataServer;
+import io.althing.testkit.process.Polling;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -32,6 +33,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Compares a member with Seata's server: each response, and each call of the second phase.
 /// `-Dseata.port=8091` uses a running server.
@@ -69,6 +72,37 @@ class SeataDifferentialTest {
         concurrently(SeataDifferentialTest::generate, SeataDifferentialTest::compare)
                 .shrinkingBy(Differential::shorterLists)
                 .check(200);
+    }
+
+    /// A participant reports a dirty write if its row has changed outside Seata's locks. An order of
+    /// mall4cloud met one when its transaction timed out after a restart of the coordinator.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void bothKeepTheLocksAfterADirtyWrite(boolean isTimedOut) throws IOException {
+        for (int port : List.of(originalPort, ourPort)) {
+            try (var shop = new SeataApplication("shop-" + UUID.randomUUID(), port)) {
+                shop.run(dirty(Action.BEGIN, 0, isTimedOut ? 10_000 : 600_000));
+                assertThat(shop.run(dirty(Action.REGISTER, 0, 0))).containsEntry("resultCode", "Success");
+                if (!isTimedOut) {
+                    shop.run(dirty(Action.ROLLBACK, 0, 0));
+                }
+                // Seata gives up. A member keeps trying, so that the rollback ends when the row is repaired.
+                String failed = port == ourPort ? "RollbackRetrying" : ".*RollbackFailed";
+                Polling.await("the rollback has failed", () -> shop.run(dirty(Action.STATUS, 0, 0))
+                        .get("globalStatus")
+                        .toString()
+                        .matches(failed));
+
+                shop.run(dirty(Action.BEGIN, 1, 600_000));
+                assertThat(shop.run(dirty(Action.LOCKABLE, 1, 0))).as("port %d", port).containsEntry("lockable", false);
+                assertThat(shop.run(dirty(Action.REGISTER, 1, 0))).containsEntry("resultCode", "Failed");
+            }
+        }
+    }
+
+    private static Call dirty(Action action, int slot, int timeoutMillis) {
+        var begin = new Begin("order", timeoutMillis);
+        return new Call(action, slot, BranchType.AT, 0, "stock:1", "{\"dirty\":1}", BranchStatus.Unknown, begin, 0, "");
     }
 
     @Test
@@ -134,9 +168,16 @@ class SeataDifferentialTest {
                                     BranchStatus.PhaseOne_Timeout,
                                     BranchStatus.Unknown),
                     begin(random, action),
+                    merged(random),
                     GRAMMAR.sentence("strange-id", random)));
         }
         return calls;
+    }
+
+    /// The count of a merged frame must not fit into a byte, and may exceed the requests that a member
+    /// serves at once for one connection.
+    private static int merged(Random random) {
+        return random.nextInt(100) == 0 ? pick(random, 127, 128, 256, 1_001) : pick(random, 0, 0, 0, 1, 1, 2, 4);
     }
 
     private static Begin begin(Random random, Action action) {

@@ -8,6 +8,7 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -15,6 +16,8 @@ import java.util.function.Function;
 import org.apache.seata.core.model.BranchStatus;
 import org.apache.seata.core.protocol.AbstractMessage;
 import org.apache.seata.core.protocol.AbstractResultMessage;
+import org.apache.seata.core.protocol.MergeResultMessage;
+import org.apache.seata.core.protocol.MergedWarpMessage;
 import org.apache.seata.core.protocol.ResultCode;
 import org.apache.seata.core.protocol.transaction.AbstractBranchEndRequest;
 import org.apache.seata.core.protocol.transaction.BranchCommitRequest;
@@ -22,7 +25,8 @@ import org.apache.seata.core.protocol.transaction.BranchCommitResponse;
 import org.apache.seata.core.protocol.transaction.BranchRollbackResponse;
 import org.apache.seata.serializer.seata.SeataSerializer;
 
-/// One connection to a coordinator, which sends single messages and serves the second phase.
+/// One connection to a coordinator, which sends single or merged requests and serves the second
+/// phase.
 final class SeataWireClient implements AutoCloseable {
     private static final int HEAD_BYTES = 16;
 
@@ -38,8 +42,23 @@ final class SeataWireClient implements AutoCloseable {
     }
 
     Object call(AbstractMessage request) {
+        return call(Frame.Type.REQUEST, request);
+    }
+
+    /// Sends several requests in one frame, as Seata's clients do by default, and returns the
+    /// responses in the same order.
+    List<AbstractResultMessage> callMerged(List<AbstractMessage> requests) {
+        var merged = new MergedWarpMessage();
+        merged.msgs.addAll(requests);
+        requests.forEach(_ -> merged.msgIds.add(++lastId));
+        AbstractResultMessage[] results = ((MergeResultMessage) call(Frame.Type.ONE_WAY, merged)).getMsgs();
+        // Seata's codec returns no results if the length in the response is wrong, and its client then hangs.
+        return results == null ? List.of() : List.of(results);
+    }
+
+    private Object call(Frame.Type type, AbstractMessage request) {
         try {
-            send(new Frame(Frame.Type.REQUEST, ++lastId, request));
+            send(new Frame(type, ++lastId, request));
             Object response = responses.poll(1, TimeUnit.MINUTES);
             assertThat(response).as("the response to %s", request).isInstanceOf(AbstractMessage.class);
             return response;
@@ -66,7 +85,7 @@ final class SeataWireClient implements AutoCloseable {
                     response.setBranchId(request.getBranchId());
                     response.setBranchStatus(participant.apply(request));
                     send(new Frame(Frame.Type.RESPONSE, head.getInt(12), response));
-                } else if (message instanceof AbstractResultMessage) {
+                } else if (message instanceof AbstractResultMessage || message instanceof MergeResultMessage) {
                     responses.add(message);
                 }
             }
