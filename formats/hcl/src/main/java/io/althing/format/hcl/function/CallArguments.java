@@ -37,6 +37,12 @@ public record CallArguments(List<Value> all, Path directory) {
         return get(index).asInt();
     }
 
+    /// Returns a length or an offset. No value is as long as the largest `int`, so larger numbers
+    /// have the same effect as that one.
+    int extent(int index) {
+        return Math.clamp(get(index).asLong(), -Integer.MAX_VALUE, Integer.MAX_VALUE);
+    }
+
     BigDecimal number(int index) {
         return get(index).asNumber();
     }

@@ -14,6 +14,7 @@ import java.util.stream.IntStream;
 final class CidrFunctions {
     private record Prefix(BigInteger start, int length, int bits) {
         static Prefix parse(String text) {
+            CallArguments.require(!text.matches(".*:.*\\..*"), "IPv4 addresses within IPv6 addresses are not supported");
             CallArguments.require(
                     text.matches("(\\d+(\\.\\d+){3}|[\\p{XDigit}:]*:[\\p{XDigit}:]*)/\\d{1,3}"),
                     "expected a range such as 10.0.0.0/16");
@@ -31,8 +32,9 @@ final class CidrFunctions {
         }
 
         Prefix subnet(int more, BigInteger index) {
-            CallArguments.require(more >= 0 && more <= bits - length, "the address has too few bits for this subnet");
-            CallArguments.require(index.signum() >= 0 && index.bitLength() <= more, "the number is outside the range");
+            CallArguments.require(more >= 0 && index.signum() >= 0, "negative bits and numbers are not supported");
+            CallArguments.require(more <= bits - length, "the address has too few bits for this subnet");
+            CallArguments.require(index.bitLength() <= more, "the number is outside the range");
             return new Prefix(start.add(index.shiftLeft(bits - length - more)), length + more, bits);
         }
 
@@ -60,6 +62,7 @@ final class CidrFunctions {
         table.put("cidrhost", Builtin.text("sn", given -> {
             Prefix range = Prefix.parse(given.text(0));
             BigInteger host = given.number(1).toBigIntegerExact();
+            CallArguments.require(range.size().add(host).signum() >= 0, "the number is outside the range");
             return range.address(range.subnet(
                             range.bits() - range.length(),
                             host.signum() < 0 ? range.size().add(host) : host)

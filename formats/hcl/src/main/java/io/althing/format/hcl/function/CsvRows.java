@@ -16,7 +16,7 @@ final class CsvRows {
     private CsvRows() {}
 
     static Value decode(String csv) {
-        String text = csv.replace("\r\n", "\n") + "\n";
+        String text = (csv + "\n").replace("\r\n", "\n");
         List<List<String>> rows = new ArrayList<>();
         List<String> row = new ArrayList<>();
         int end = 0;

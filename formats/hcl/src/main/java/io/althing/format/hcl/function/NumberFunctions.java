@@ -42,14 +42,14 @@ final class NumberFunctions {
                 "pow",
                 number(
                         "nn",
-                        given -> finite(Math.pow(
+                        given -> finite(StrictMath.pow(
                                 given.number(0).doubleValue(), given.number(1).doubleValue()))));
         table.put(
                 "log",
                 number(
                         "nn",
-                        given -> finite(Math.log(given.number(0).doubleValue())
-                                / Math.log(given.number(1).doubleValue()))));
+                        given -> finite(StrictMath.log(given.number(0).doubleValue())
+                                / StrictMath.log(given.number(1).doubleValue()))));
         table.put(
                 "sum",
                 number(

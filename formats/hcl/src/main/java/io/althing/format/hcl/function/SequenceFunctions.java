@@ -222,8 +222,8 @@ final class SequenceFunctions {
 
     private static Value chunks(CallArguments given) {
         List<Value> elements = given.elements(0);
-        CallArguments.require(given.integer(1) >= 0, "the size cannot be negative");
-        int size = given.integer(1) == 0 ? elements.size() : Math.min(given.integer(1), elements.size());
+        CallArguments.require(given.extent(1) >= 0, "the size cannot be negative");
+        int size = given.extent(1) == 0 ? elements.size() : Math.min(given.extent(1), elements.size());
         List<Value> chunks = new ArrayList<>();
         for (int i = 0; i < elements.size(); i += size) {
             chunks.add(given.get(0).withElements(elements.subList(i, Math.min(i + size, elements.size()))));

@@ -150,10 +150,10 @@ final class StringFunctions {
 
     private static String substring(CallArguments given) {
         List<String> characters = characters(given.text(0));
-        int offset = given.integer(1) < 0 ? Math.max(0, characters.size() + given.integer(1)) : given.integer(1);
-        int length = given.integer(2);
+        int offset = given.extent(1) < 0 ? Math.max(0, characters.size() + given.extent(1)) : given.extent(1);
+        int length = given.extent(2);
         // In Terraform, a length of zero with a negative offset means the rest of the string.
-        boolean rest = length < 0 || (length == 0 && given.integer(1) < 0);
+        boolean rest = length < 0 || (length == 0 && given.extent(1) < 0);
         return characters.stream()
                 .skip(offset)
                 .limit(rest ? characters.size() : length)

@@ -105,7 +105,8 @@ final class TextFormat {
             return text;
         }
         boolean numeric = !"vsq".contains(verb.group(5));
-        boolean zeros = verb.group(1).contains("0");
+        // As in C, the precision of a whole number turns the padding with zeros off.
+        boolean zeros = verb.group(1).contains("0") && (verb.group(3) == null || !"dboxX".contains(verb.group(5)));
         if (verb.group(1).contains("-")) {
             return text + (zeros && !numeric ? "0" : " ").repeat(missing);
         }

@@ -9,6 +9,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -16,12 +17,19 @@ import java.util.regex.Pattern;
 final class TimeFunctions {
     private static final DateTimeFormatter RFC_3339 =
             DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ssXXX", Locale.ROOT);
-    private static final Pattern SPAN = Pattern.compile("\\G(\\d+\\.?\\d*|\\.\\d+)(ns|us|µs|ms|s|m|h)");
+
+    /// The groups are the time, its fraction without the digits beyond nanoseconds, and its offset.
+    private static final Pattern TIME = Pattern.compile(
+            "(\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d)(?:([.,]\\d{1,9})\\d*)?(Z|[-+]\\d\\d:\\d\\d)");
+
+    private static final Pattern SPAN = Pattern.compile("\\G(\\d+\\.?\\d*|\\.\\d+)(ns|us|µs|μs|ms|s|m|h)");
     private static final Pattern FIELD = Pattern.compile("''|'((?:[^']|'')*+)'|([A-Za-z])\\2*|'");
     private static final Map<String, Long> NANOS = Map.ofEntries(
             Map.entry("ns", 1L),
             Map.entry("us", 1000L),
             Map.entry("µs", 1000L),
+            // The micro sign above and this Greek letter look alike.
+            Map.entry("μs", 1000L),
             Map.entry("ms", 1_000_000L),
             Map.entry("s", 1_000_000_000L),
             Map.entry("m", 60_000_000_000L),
@@ -51,10 +59,13 @@ final class TimeFunctions {
     }
 
     private static OffsetDateTime time(String text) {
+        Matcher parts = TIME.matcher(text);
+        CallArguments.require(parts.matches(), "expected a time such as 2030-01-31T12:00:00Z");
+        CallArguments.require(parts.group(2) == null || parts.group(2).startsWith("."), "a decimal comma is not supported");
         CallArguments.require(
-                text.matches("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d.+"),
-                "expected a time such as 2030-01-31T12:00:00Z");
-        return OffsetDateTime.parse(text);
+                parts.group(3).equals("Z") || parts.group(3).substring(1).compareTo("18:00") <= 0,
+                "an offset of more than 18 hours is not supported");
+        return OffsetDateTime.parse(parts.group(1) + Objects.toString(parts.group(2), "") + parts.group(3));
     }
 
     private static long nanos(String duration) {
@@ -73,7 +84,8 @@ final class TimeFunctions {
     private static String field(String field, OffsetDateTime time) {
         String pattern = switch (field) {
             case "''", "MMMM", "MMM", "MM", "M", "EEEE", "EEE", "mm", "m", "ss", "s" -> field;
-            case "YYYY", "YY", "DD", "D", "HH", "H" -> field.toLowerCase(Locale.ROOT);
+            case "YYYY", "YY" -> field.replace('Y', 'u');
+            case "DD", "D", "HH", "H" -> field.toLowerCase(Locale.ROOT);
             case "hh", "h" -> field.toUpperCase(Locale.ROOT);
             case "AA" -> time.getHour() < 12 ? "'AM'" : "'PM'";
             case "aa" -> time.getHour() < 12 ? "'am'" : "'pm'";

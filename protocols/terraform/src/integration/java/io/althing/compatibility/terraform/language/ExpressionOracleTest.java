@@ -15,6 +15,7 @@ import io.althing.format.hcl.syntax.HclParser;
 import io.althing.format.hcl.value.HclJson;
 import io.althing.format.hcl.value.Type;
 import io.althing.format.hcl.value.Value;
+import io.althing.platform.differential.ListedDifferences;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -25,6 +26,7 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -65,6 +67,16 @@ class ExpressionOracleTest {
         }
     }
 
+    @Test
+    @Tag("thorough")
+    void boundariesAndSmallLanguagesEqualOpenTofu() throws IOException {
+        var expressions = new BoundaryExpressions(new Random(1));
+        int count = 12_000 * EFFORT;
+        assertThat(compare(Stream.generate(expressions::next).limit(count).toList()))
+                .isGreaterThan(count * 9 / 10);
+        assertThat(BoundaryExpressions.GRAMMAR.neverDrawn()).isEmpty();
+    }
+
     /// Returns how many were compared; the others are refused as outside the subset.
     private int compare(List<String> expressions) throws IOException {
         var tofu = new TerraformProgram("tofu", folder);
@@ -101,6 +113,10 @@ class ExpressionOracleTest {
                 differences.add("\n" + entry.getKey() + "\n  tofu " + expected + "\n  ours " + actual);
             }
         }
+        var listed = ListedDifferences.read(getClass(), "/hcl/intended-differences.txt");
+        differences.removeIf(listed::allows);
+        System.out.print(listed);
+        differences.forEach(System.out::print);
         assertThat(String.join("", differences)).isEmpty();
         return (int) expressions.stream()
                 .filter(each -> ours.containsKey("try([" + each + "], \"fails\")"))

@@ -1,5 +1,6 @@
 package io.althing.compatibility.terraform.plans;
 
+import io.althing.platform.differential.Boundaries;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -82,9 +83,17 @@ final class RandomBlock {
         String names = among(Trait.SIZE, List.of("", "x", "x", "x", "y", "y", "xy", "xy", "xy", "xy", "xz", "yz"));
         return switch (repetition()) {
             case "count" -> List.of("[0]", "[1]").subList(0, names.length());
-            case "for_each" -> names.chars().mapToObj("[\"%c\"]"::formatted).toList();
+            case "for_each" -> names.chars().mapToObj(letter -> "[\"" + key(letter) + "\"]").toList();
             default -> List.of("");
         };
+    }
+
+    /// Returns the text of a key in a string literal. In place of `z`, a key has an odd spelling.
+    private String key(int letter) {
+        String key = letter == 'z'
+                ? new Boundaries(new Random(traits.getOrDefault(Trait.SIZE, 0))).text()
+                : Character.toString(letter);
+        return key.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
     }
 
     private String attribute(int choice) {
