@@ -57,6 +57,7 @@ record GraphPart(String kind, int number) {
             entry("text", n -> any(n, "", "a", "\0ü中😀", "x".repeat(n), 'c', true, new StringBuilder("b"))),
             entry("big", n -> any(n, BigInteger.TEN.pow(n % 15), BigDecimal.valueOf(n, 2), new BigDecimal("0.00"))),
             entry("primitives", n -> any(n, new int[] {n}, new byte[] {1}, new double[][] {{n}, null}, new char[0])),
+            entry("boundary", n -> BoundaryValues.draw(new Random(n * 0x9E3779B97F4A7C15L))),
             entry("strings", n -> new String[] {"s" + n, null}),
             entry("time", n -> any(n, Instant.ofEpochMilli(n), Duration.ofNanos(n), LocalDate.ofEpochDay(n))),
             entry("date", n -> any(n, new Date(n), new Timestamp(n), Instant.EPOCH.atZone(ZoneId.of("Asia/Tokyo")))),
@@ -109,7 +110,11 @@ record GraphPart(String kind, int number) {
         List<GraphPart> parts = new ArrayList<>();
         for (int left = random.nextInt(1, 12); left > 0; left--) {
             var kinds = parts.isEmpty() || random.nextInt(4) == 0 ? LEAVES.keySet() : HOLDERS.keySet();
-            parts.add(new GraphPart(Differential.pick(random, kinds.toArray(String[]::new)), random.nextInt(1_000)));
+            parts.add(
+                    kinds.contains("boundary") && random.nextInt(3) == 0
+                            ? new GraphPart("boundary", random.nextInt(Integer.MAX_VALUE))
+                            : new GraphPart(
+                                    Differential.pick(random, kinds.toArray(String[]::new)), random.nextInt(1_000)));
         }
         return parts;
     }

@@ -32,6 +32,9 @@ class RayDifferentialTest {
             # It also loses the types of the arrays and numbers in there.
             ^Object\\[] below Object\\[] differs .* original <(Object\\[]|Byte|Short|Integer|Long|Double)
 
+            # Ray sends an outermost string as UTF-8, which replaces half of a surrogate pair. Althing keeps it.
+            ^(root below String|Object\\[] below Object\\[]) .* original <String [^>]*\\?[^>]*>, ours <String [^>]*\\p{Cs}
+
             # A few cycles through an immutable list are refused with a message, as docs/use/tasks.md says.
             ours <failure .* a cycle that cannot be rebuilt: an immutable java.util.(Immutable)?Collections
 

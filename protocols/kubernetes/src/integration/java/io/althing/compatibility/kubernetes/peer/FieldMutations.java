@@ -38,14 +38,32 @@ final class FieldMutations {
     }
 
     private final List<Mutation> all = new ArrayList<>();
+    private final Set<Mutation> ofSource = new HashSet<>();
 
     /// The absent fields that have been added. Each is added only at its first place.
     private final Set<String> added = new HashSet<>();
 
-    private FieldMutations() {}
+    /// Supplies the values to try in a field, given its schema and its value in the example.
+    @FunctionalInterface
+    interface Values {
+        List<Object> of(TypeSchema schema, @Nullable JsonNode old);
+    }
+
+    private final Values source;
+
+    private FieldMutations(Values source) {
+        this.source = source;
+    }
+
+    /// Returns only the mutations that put one of the given values into a field.
+    static List<Mutation> of(TypeSchema schema, ObjectNode object, Values source) {
+        var mutations = new FieldMutations(source);
+        mutations.fields("", object, schema);
+        return mutations.all.stream().filter(mutations.ofSource::contains).toList();
+    }
 
     static List<Mutation> of(TypeSchema schema, ObjectNode object) {
-        var mutations = new FieldMutations();
+        var mutations = new FieldMutations(FieldMutations::values);
         mutations.fields("", object, schema);
         for (String name : List.of(BAD, "a.b", "1a", "A", "a".repeat(64))) {
             mutations.add("replace", "/metadata/name", name, "ObjectMeta.name", false);
@@ -65,9 +83,10 @@ final class FieldMutations {
             } else if (object.has(name)) {
                 visit(path, object.get(name), field, label);
             } else if (addsFields && !name.equals("status") && added.add(label)) {
-                List<Object> values = values(field, null);
+                List<Object> values = source.of(field, null);
                 for (int i = 0; i < Math.min(values.size(), field.tag().isPointer() ? 3 : 2); i++) {
                     add("add", path, values.get(i), label, i == 0);
+                    ofSource.add(all.getLast());
                 }
             }
         });
@@ -91,9 +110,10 @@ final class FieldMutations {
                 add("add", path + "/" + key, value.elements().next(), label, key.equals("other"));
             }
         } else {
-            List<Object> values = values(schema, value);
+            List<Object> values = source.of(schema, value);
             for (int i = 0; i < values.size(); i++) {
                 add("replace", path, values.get(i), label, i == 0);
+                ofSource.add(all.getLast());
             }
         }
     }

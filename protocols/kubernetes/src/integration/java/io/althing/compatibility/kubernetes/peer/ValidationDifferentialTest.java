@@ -15,6 +15,7 @@ import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.patch.Patches;
 import io.althing.feature.kubernetes.resource.Resource;
+import io.althing.feature.kubernetes.schema.TypeSchema;
 import io.althing.platform.differential.ListedDifferences;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -83,14 +85,25 @@ class ValidationDifferentialTest {
     @Test
     void aSampleOfTheMutationsGetsTheSameVerdictsAndDefaults() throws IOException {
         var random = new Random(1);
-        mutateExamples("sampled", () -> random.nextInt(25) == 0);
+        mutateExamples("sampled", FieldMutations::of, () -> random.nextInt(25) == 0);
     }
 
     @Test
     @Tag("thorough")
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void allMutationsGetTheSameVerdictsAndDefaults() throws IOException {
-        mutateExamples("mutated", () -> true);
+        mutateExamples("mutated", FieldMutations::of, () -> true);
+    }
+
+    @Test
+    @Tag("thorough")
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
+    void boundariesOfFieldsGetTheSameVerdictsAndDefaults() throws IOException {
+        for (int seed = 1; seed <= Integer.getInteger("differential.cases", 2); seed++) {
+            var boundaries = new FieldBoundaries(new Random(seed));
+            compareExamples("bounded" + seed, (schema, object) -> FieldMutations.of(schema, object, boundaries), () -> true);
+        }
+        assertOnlyIntendedDifferences();
     }
 
     @Test
@@ -136,17 +149,27 @@ class ValidationDifferentialTest {
         }
     }
 
-    private void mutateExamples(String prefix, BooleanSupplier isChosen) throws IOException {
+    private interface Mutations extends BiFunction<TypeSchema, ObjectNode, List<Mutation>> {}
+
+    private void mutateExamples(String prefix, Mutations source, BooleanSupplier isChosen) throws IOException {
+        compareExamples(prefix, source, isChosen);
+        assertOnlyIntendedDifferences();
+    }
+
+    private void compareExamples(String prefix, Mutations source, BooleanSupplier isChosen) throws IOException {
         List<ObjectNode> examples = examples();
         for (int i = 0; i < examples.size(); i++) {
-            mutate(examples.get(i), prefix + "-" + i, isChosen);
+            mutate(examples.get(i), prefix + "-" + i, source, isChosen);
         }
+    }
+
+    private void assertOnlyIntendedDifferences() {
         var intended = ListedDifferences.read(getClass(), "intended-differences.txt");
         int all = differences.size();
         differences.removeIf(intended::allows);
         System.out.printf(
-                "%d requests for %d objects: %d rejected by kube-apiserver, %d intended differences%n",
-                comparisons, examples.size(), rejections, all - differences.size());
+                "%d requests: %d rejected by kube-apiserver, %d intended differences%n",
+                comparisons, rejections, all - differences.size());
         differences.forEach(System.out::println);
         assertThat(String.join("\n", differences)).isEmpty();
         assertThat(rejections).isBetween(comparisons / 4, comparisons * 3 / 4);
@@ -154,7 +177,7 @@ class ValidationDifferentialTest {
 
     /// Each example has its own namespace, so that a LimitRange or a quota affects no other
     /// example.
-    private void mutate(ObjectNode example, String name, BooleanSupplier isChosen) {
+    private void mutate(ObjectNode example, String name, Mutations source, BooleanSupplier isChosen) {
         Resource resource = resourceOf(example);
         ApiResource type = resource.type();
         ObjectNode object = ObjectJson.parseObject(
@@ -172,7 +195,7 @@ class ValidationDifferentialTest {
                 + type.plural();
         String path = collection + "/" + Metadata.name(object);
         String label = type.kind() + " " + name.substring(name.indexOf('-') + 1) + " ";
-        List<Mutation> mutations = FieldMutations.of(resource.schema(), object);
+        List<Mutation> mutations = source.apply(resource.schema(), object);
         for (Mutation each : mutations) {
             if (!each.isOfStatus() && isChosen.getAsBoolean()) {
                 compare(label + "create " + each, "POST", collection + DRY, JSON, Patches.json(object, each.patch()));
