@@ -57,7 +57,7 @@ final class RedisScenarios {
             .toList();
 
     /// Fails, so that the commands before it in a batch are undone and the data stays large.
-    private static final Command FAILING = new Command.Put(Bytes.utf8("k"), Bytes.EMPTY, 404, false, false, false);
+    static final Command FAILING = new Command.Put(Bytes.utf8("k"), Bytes.EMPTY, 404, false, false, false);
 
     private RedisScenarios() {}
 

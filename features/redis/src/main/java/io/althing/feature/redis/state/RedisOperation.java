@@ -80,6 +80,14 @@ public sealed interface RedisOperation {
             }
             return true;
         }
+
+        /// Returns whether a member can try to execute the commands without the log.
+        public boolean onlyReads() {
+            return commands.stream()
+                    .allMatch(words -> words.size() > 0
+                            && RedisCommands.find(words.name()) instanceof RedisCommand command
+                            && command.onlyReads(words));
+        }
     }
 
     /// A key that a client watches with `WATCH`.

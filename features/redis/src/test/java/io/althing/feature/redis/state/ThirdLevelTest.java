@@ -21,6 +21,8 @@ import io.althing.store.module.StateMachineModules;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// What feature level 3 adds: expiries of fields, bitmaps and notifications. Below that level, the
 /// state machine must behave as the last release does.
@@ -129,6 +131,40 @@ class ThirdLevelTest {
         assertThat(RedisTables.ITEMS.all().count(keys())).isOne();
         assertThat(run("del b")).isEqualTo("Int[value=1]");
         RedisModule.MACHINE.checkInvariants(keys());
+    }
+
+    @Test
+    void aRequestInTheLogCanSortOrSearchTheLargestKeyOnlyOnce() {
+        raise(FeatureLevel.THIRD);
+        for (int part = 0; part < 10; part++) {
+            call("eval", "for i = 1, 5000 do redis.call('zadd', 'z', i, ARGV[1] .. i + 1e4) end", "0", "" + part);
+        }
+        assertThat(run("zcard z")).isEqualTo("Int[value=50000]");
+        for (String command : List.of(
+                "'sort', 'z', 'limit', 0, 1", "'geosearch', 'z', 'fromlonlat', 0, 0, 'byradius', 1, 'm'")) {
+            String script = "for i = 1, ARGV[1] do redis.call(" + command + ") end";
+            assertThat(call("eval", script, "0", "1")).startsWith("Null");
+            assertThat(call("eval", script, "0", "2")).doesNotStartWith("Null");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "sort store, true",
+        "sort l by w* get # alpha, true",
+        "sort l STORE d, false",
+        "georadius g 0 0 1 m, true",
+        "georadiusbymember g a 1 m storedist d, false",
+        "set k v, false"
+    })
+    void aSortOrSearchThatStoresNothingNeedsNoLog(String line, boolean isRead) {
+        raise(FeatureLevel.THIRD);
+        var words = new RedisWords(Stream.of(line.split(" ", -1)).map(Bytes::utf8).toList());
+        var operation = RedisOperation.Execute.of(0, words, RedisRights.ALL);
+
+        assertThat(operation.onlyReads()).isEqualTo(isRead);
+        assertThat(RedisModule.read(operation, keys(), keys().time()) != null || !isRead)
+                .isTrue();
     }
 
     @Test

@@ -3,7 +3,6 @@ package io.althing.protocol.redis.connection;
 import io.althing.feature.redis.state.RedisModule;
 import io.althing.feature.redis.state.RedisOperation;
 import io.althing.feature.redis.state.RedisResult;
-import io.althing.feature.redis.state.command.RedisCommand;
 import io.althing.feature.redis.state.data.RedisRights;
 import io.althing.feature.redis.state.reply.RedisReply;
 import io.althing.node.Member;
@@ -35,7 +34,7 @@ record OperationGroups(RedisEnvironment environment) {
     /// never fails: errors become error replies.
     CompletableFuture<List<RedisReply>> execute(Object connection, Caller caller, List<Awaited> group) {
         for (Awaited each : group) {
-            if (!each.operation().hasOnly(RedisCommand.Effect.READ)) {
+            if (!each.operation().onlyReads()) {
                 return write(connection, caller, group);
             }
         }

@@ -34,9 +34,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The commands for places, which are members of a sorted set. An instance holds the options of one
-/// search. A search examines all members, because a key has few.
+/// search. A search examines all members.
 final class GeoCommands {
     private static final int PLACE_STEPS = 20;
+
+    /// The charge for each member that a search examines. It lets a request that writes search the
+    /// largest key once, because all other writers wait meanwhile.
+    private static final int SEARCH_STEPS = 100;
+
     private static final int PRINT_STEPS = 200;
     private static final List<String> DETAILS = List.of("withdist", "withhash", "withcoord");
 
@@ -271,7 +276,7 @@ final class GeoCommands {
     private List<Found> search() {
         var found = new ArrayList<Found>();
         for (Ranked member : SortedSetRanges.members(run, key)) {
-            run.step(PLACE_STEPS);
+            run.step(SEARCH_STEPS);
             GeoPoint point = GeoPoint.ofScore(member.score());
             if (contains(point)) {
                 found.add(new Found(member, centre.metersTo(point)));

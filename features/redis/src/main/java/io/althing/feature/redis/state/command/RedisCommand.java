@@ -5,6 +5,7 @@ import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /// The definition of a command that the state machine executes.
 ///
@@ -73,6 +74,15 @@ public record RedisCommand(
 
     RedisCommand since(int level) {
         return new RedisCommand(name, arity, effect, lastKey, keyStep, handler, firstKey, countPosition, level);
+    }
+
+    /// Returns whether this call changes nothing. `SORT` and `GEORADIUS` count as writes, but write
+    /// only with an option. They examine a whole key, which should not block other writers.
+    public boolean onlyReads(RedisWords words) {
+        return effect == Effect.READ
+                || (name.equals("sort") || name.startsWith("georadius"))
+                        && IntStream.range(2, words.size())
+                                .noneMatch(i -> words.option(i).startsWith("store"));
     }
 
     public List<Bytes> keysOf(RedisWords words) {

@@ -32,8 +32,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Implements `SORT` and `SORT_RO`. An instance holds the options of one command.
 final class SortCommand {
-    /// About the cost of the comparisons that sort one element, besides that of its bytes.
-    private static final int ELEMENT_STEPS = 40;
+    /// The charge for sorting one element, besides that of its bytes. It lets a request that writes
+    /// sort the largest key once, because all other writers wait meanwhile.
+    private static final int ELEMENT_STEPS = 80;
+
+    private static final int PATTERN_STEPS = 20;
 
     private static final int COMPARED_BYTES_PER_STEP = 16;
 
@@ -147,7 +150,7 @@ final class SortCommand {
     /// Resolves a pattern of `BY` or `GET`. The pattern `#` is the element itself. Otherwise the
     /// element replaces the first star, and the result names a string, or `KEY->FIELD` of a hash.
     private @Nullable Bytes lookUp(String pattern, Bytes element) {
-        run.step(ELEMENT_STEPS + (pattern.length() + (long) element.length()) / COMPARED_BYTES_PER_STEP);
+        run.step(PATTERN_STEPS + (pattern.length() + (long) element.length()) / COMPARED_BYTES_PER_STEP);
         int star = pattern.indexOf('*');
         if (star < 0) {
             return pattern.equals("#") ? element : null;

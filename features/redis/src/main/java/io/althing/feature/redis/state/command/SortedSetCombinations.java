@@ -30,7 +30,8 @@ import java.util.stream.Stream;
 /// also be a plain set, whose members then have the score 1. An instance holds one command's
 /// arguments.
 final class SortedSetCombinations {
-    private static final int MEMBER_STEPS = 10;
+    /// The charge for putting one member into a tree, combining it and sorting it.
+    private static final int MEMBER_STEPS = 30;
 
     private enum Kind {
         UNION,
