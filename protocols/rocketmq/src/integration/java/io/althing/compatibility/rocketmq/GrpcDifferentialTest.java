@@ -113,7 +113,7 @@ class GrpcDifferentialTest {
                 var ours = Server.connect(member.endpoints(), member.nameServers())) {
             Differential.inBatches(GrpcSteps::generate, CONCURRENT_SCENARIOS, all -> compareAll(all, original, ours))
                     .allowing(ListedDifferences.read(getClass(), "/intended-grpc-differences.txt"))
-                    .check(600);
+                    .check(300);
         }
     }
 

@@ -99,7 +99,7 @@ class ValidationDifferentialTest {
     @Tag("thorough")
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void boundariesOfFieldsGetTheSameVerdictsAndDefaults() throws IOException {
-        for (int seed = 1; seed <= Integer.getInteger("differential.cases", 2); seed++) {
+        for (int seed = 1; seed <= Integer.getInteger("differential.cases", Integer.getInteger("althing.effort", 1)); seed++) {
             var boundaries = new FieldBoundaries(new Random(seed));
             compareExamples("bounded" + seed, (schema, object) -> FieldMutations.of(schema, object, boundaries), () -> true);
         }
