@@ -19,7 +19,8 @@ record RegistryTransactions(Random random) {
     /// Returns the bodies of some transactions. The first creates the node.
     List<String> generate() {
         String first = new Gson().toJson(List.of(node("set", 0L), service("set", 0L), check("set", 0L)));
-        return Stream.concat(Stream.of(first), Stream.generate(this::transaction).limit(6))
+        return Stream.concat(
+                        Stream.of(first), Stream.generate(this::transaction).limit(6))
                 .toList();
     }
 
@@ -76,14 +77,22 @@ record RegistryTransactions(Random random) {
 
     private Map<String, Object> check(String verb, Object index) {
         var check = Map.of(
-                "Node", "$NODE",
-                "CheckID", pick(random, "up", "up", "disk"),
-                "Name", "Check",
-                "ServiceID", pick(random, "", "", "one"),
-                "Status", pick(random, "passing", "warning", "critical"),
-                "Notes", "n",
-                "Output", pick(random, "o", "p"),
-                "ModifyIndex", index);
+                "Node",
+                "$NODE",
+                "CheckID",
+                pick(random, "up", "up", "disk"),
+                "Name",
+                "Check",
+                "ServiceID",
+                pick(random, "", "", "one"),
+                "Status",
+                pick(random, "passing", "warning", "critical"),
+                "Notes",
+                "n",
+                "Output",
+                pick(random, "o", "p"),
+                "ModifyIndex",
+                index);
         return Map.of("Check", Map.of("Verb", verb, "Check", withBoundary(verb, check)));
     }
 

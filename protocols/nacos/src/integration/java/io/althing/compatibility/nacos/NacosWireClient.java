@@ -128,7 +128,8 @@ final class NacosWireClient implements CallSequences.Client, StreamObserver<Payl
             var result = HttpResults.send(
                     "GET", url(path + "?namespaceId=$CASE&groupName=orders&dataId=app.yaml"), "", "Accept", "*/*");
             String id = HttpResults.at(
-                    result, found.group(1) == null ? "/body/data/id" : "/body/data/pageItems/" + found.group(1) + "/id");
+                    result,
+                    found.group(1) == null ? "/body/data/id" : "/body/data/pageItems/" + found.group(1) + "/id");
             return id.isEmpty() ? "999999999" : id;
         });
     }

@@ -57,7 +57,8 @@ class GrpcDifferentialTest {
             admin.setInstanceName(nameServer);
             admin.start();
             Polling.await("the broker has registered", () -> brokerOf(admin) != null);
-            var channel = ManagedChannelBuilder.forTarget(endpoint).usePlaintext().build();
+            var channel =
+                    ManagedChannelBuilder.forTarget(endpoint).usePlaintext().build();
             return new Server(channel, admin, brokerOf(admin));
         }
 
@@ -109,7 +110,8 @@ class GrpcDifferentialTest {
         var release = new RocketMqServers(MavenClassPath.of("rocketmq"), BROKER_SETTINGS, options);
         try (var member = new RocketMqCluster(1, false);
                 PeerServers real = release.startWithProxy(folder, "unused", "unused");
-                var original = Server.connect(real.endpoints().getLast(), real.endpoints().getFirst());
+                var original = Server.connect(
+                        real.endpoints().getLast(), real.endpoints().getFirst());
                 var ours = Server.connect(member.endpoints(), member.nameServers())) {
             Differential.inBatches(GrpcSteps::generate, CONCURRENT_SCENARIOS, all -> compareAll(all, original, ours))
                     .allowing(ListedDifferences.read(getClass(), "/intended-grpc-differences.txt"))

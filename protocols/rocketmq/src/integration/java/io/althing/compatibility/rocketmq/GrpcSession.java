@@ -62,22 +62,25 @@ final class GrpcSession implements AutoCloseable, StreamObserver<TelemetryComman
     /// streamed response are joined.
     Map<String, Object> run(Step step) {
         @SuppressWarnings("unchecked") // All methods of the service have Protobuf messages.
-        var method = (MethodDescriptor<Message, Message>) MessagingServiceGrpc.getServiceDescriptor().getMethods().stream()
-                .filter(each -> step.method().equals(each.getBareMethodName()))
-                .findFirst()
-                .orElseThrow();
-        var empty = ((MethodDescriptor.PrototypeMarshaller<Message>) method.getRequestMarshaller()).getMessagePrototype();
+        var method =
+                (MethodDescriptor<Message, Message>) MessagingServiceGrpc.getServiceDescriptor().getMethods().stream()
+                        .filter(each -> step.method().equals(each.getBareMethodName()))
+                        .findFirst()
+                        .orElseThrow();
+        var empty =
+                ((MethodDescriptor.PrototypeMarshaller<Message>) method.getRequestMarshaller()).getMessagePrototype();
         Message request = build(empty.newBuilderForType(), step.fields());
         Map<String, Object> result = new TreeMap<>();
         List<Object> messages = new ArrayList<>();
         try {
             var options = CallOptions.DEFAULT.withDeadlineAfter(1, TimeUnit.MINUTES);
-            ClientCalls.blockingServerStreamingCall(channel, method, options, request).forEachRemaining(part -> {
-                result.putAll(fields(part));
-                if (result.containsKey("message")) {
-                    messages.add(result.remove("message"));
-                }
-            });
+            ClientCalls.blockingServerStreamingCall(channel, method, options, request)
+                    .forEachRemaining(part -> {
+                        result.putAll(fields(part));
+                        if (result.containsKey("message")) {
+                            messages.add(result.remove("message"));
+                        }
+                    });
         } catch (StatusRuntimeException e) {
             return Map.of("code", "gRPC's " + e.getStatus().getCode());
         }
@@ -137,7 +140,8 @@ final class GrpcSession implements AutoCloseable, StreamObserver<TelemetryComman
                 entries.stream()
                         .map(entry -> fields((Message) entry))
                         .collect(Collectors.toMap(entry -> entry.get("key"), entry -> entry.get("value")));
-            case List<?> list -> list.stream().map(each -> normalise(field, each)).toList();
+            case List<?> list ->
+                list.stream().map(each -> normalise(field, each)).toList();
             case Message inner -> fields(inner);
             case ByteString bytes -> bytes.toStringUtf8();
             default -> value.toString();

@@ -65,34 +65,51 @@ final class GrpcSteps {
             add("QueryAssignment", Map.of("topic", TOPIC, "group", GROUP, "endpoints", ENDPOINTS));
         }
         Map<String, Object> system = new TreeMap<>(Map.of(
-                "message_id", "$ID",
-                "tag", "red",
-                "keys", List.of("k1"),
-                "message_type", type.getNumber(),
-                "body_encoding", 1,
-                "born_host", "sender",
-                "born_timestamp", Map.of("seconds", "$NOW"),
-                "trace_context", "trace"));
+                "message_id",
+                "$ID",
+                "tag",
+                "red",
+                "keys",
+                List.of("k1"),
+                "message_type",
+                type.getNumber(),
+                "body_encoding",
+                1,
+                "born_host",
+                "sender",
+                "born_timestamp",
+                Map.of("seconds", "$NOW"),
+                "trace_context",
+                "trace"));
         if (type == MessageType.FIFO) {
             system.put("message_group", "customer");
         } else if (type == MessageType.DELAY) {
             system.put("delivery_timestamp", Map.of("seconds", "$SOON"));
         }
         var message = Map.of(
-                "topic", TOPIC,
-                "system_properties", system,
-                "user_properties", List.of(Map.of("key", "price", "value", "7")),
-                "body", "order");
+                "topic",
+                TOPIC,
+                "system_properties",
+                system,
+                "user_properties",
+                List.of(Map.of("key", "price", "value", "7")),
+                "body",
+                "order");
         add("SendMessage", Map.of("messages", List.of(message)));
         if (type == MessageType.TRANSACTION) {
             add(
                     "EndTransaction",
                     Map.of(
-                            "topic", TOPIC,
-                            "message_id", "$ID",
-                            "transaction_id", "$TRANSACTION",
-                            "resolution", pick(random, 1, 1, 1, 2),
-                            "source", 1));
+                            "topic",
+                            TOPIC,
+                            "message_id",
+                            "$ID",
+                            "transaction_id",
+                            "$TRANSACTION",
+                            "resolution",
+                            pick(random, 1, 1, 1, 2),
+                            "source",
+                            1));
         }
     }
 
@@ -103,12 +120,18 @@ final class GrpcSteps {
         add(
                 "ReceiveMessage",
                 Map.of(
-                        "group", GROUP,
-                        "message_queue", Map.of("topic", TOPIC, "id", -1, "broker", Map.of("name", "althing")),
-                        "filter_expression", filter,
-                        "batch_size", 4,
-                        "invisible_duration", Map.of("seconds", 60L),
-                        "long_polling_timeout", Map.of("seconds", 8L)));
+                        "group",
+                        GROUP,
+                        "message_queue",
+                        Map.of("topic", TOPIC, "id", -1, "broker", Map.of("name", "althing")),
+                        "filter_expression",
+                        filter,
+                        "batch_size",
+                        4,
+                        "invisible_duration",
+                        Map.of("seconds", 60L),
+                        "long_polling_timeout",
+                        Map.of("seconds", 8L)));
         Map<String, Object> received = Map.of("message_id", "$ID", "receipt_handle", "$HANDLE");
         Map<String, Object> request = new TreeMap<>(Map.of("topic", TOPIC, "group", GROUP));
         request.putAll(received);

@@ -88,13 +88,17 @@ class SeataDifferentialTest {
                 }
                 // Seata gives up. A member keeps trying, so that the rollback ends when the row is repaired.
                 String failed = port == ourPort ? "RollbackRetrying" : ".*RollbackFailed";
-                Polling.await("the rollback has failed", () -> shop.run(dirty(Action.STATUS, 0, 0))
-                        .get("globalStatus")
-                        .toString()
-                        .matches(failed));
+                Polling.await(
+                        "the rollback has failed",
+                        () -> shop.run(dirty(Action.STATUS, 0, 0))
+                                .get("globalStatus")
+                                .toString()
+                                .matches(failed));
 
                 shop.run(dirty(Action.BEGIN, 1, 600_000));
-                assertThat(shop.run(dirty(Action.LOCKABLE, 1, 0))).as("port %d", port).containsEntry("lockable", false);
+                assertThat(shop.run(dirty(Action.LOCKABLE, 1, 0)))
+                        .as("port %d", port)
+                        .containsEntry("lockable", false);
                 assertThat(shop.run(dirty(Action.REGISTER, 1, 0))).containsEntry("resultCode", "Failed");
             }
         }

@@ -42,7 +42,8 @@ final class ApplyCostCampaign {
     void noRequestTakesFarMoreTimeThanItIsCharged() throws Exception {
         GoldenLog log = GoldenLog.read(Files.createDirectory(directory.resolve("golden")), Target.all());
         var chosen = Pattern.compile(System.getProperty("althing.fuzz.scenarios", ""));
-        List<CostScenario> scenarios = Stream.of(KeyScenarios.all(), RedisScenarios.all(), LargeRedisValues.all(), ExampleScenarios.all(log))
+        List<CostScenario> scenarios = Stream.of(
+                        KeyScenarios.all(), RedisScenarios.all(), LargeRedisValues.all(), ExampleScenarios.all(log))
                 .flatMap(each -> each)
                 .filter(each -> chosen.matcher(each.name()).find())
                 .toList();

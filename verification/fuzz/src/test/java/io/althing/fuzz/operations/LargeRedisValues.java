@@ -6,8 +6,8 @@ import io.althing.feature.redis.state.RedisModule;
 import io.althing.feature.redis.state.RedisOperation;
 import io.althing.feature.redis.state.RedisResult;
 import io.althing.feature.redis.state.command.RedisWords;
-import io.althing.feature.redis.state.reply.RedisReply;
 import io.althing.feature.redis.state.data.RedisRights;
+import io.althing.feature.redis.state.reply.RedisReply;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.data.Bytes;
@@ -42,7 +42,9 @@ final class LargeRedisValues {
                     .map(block -> block.lines().toList())
                     .map(lines -> new CostScenario("redis large " + lines.getFirst(), List.of(), false, meter -> {
                         lines.stream().filter(line -> line.startsWith("fill ")).forEach(line -> fill(meter, line));
-                        List<String> uses = lines.stream().filter(line -> !line.startsWith("fill ")).toList();
+                        List<String> uses = lines.stream()
+                                .filter(line -> !line.startsWith("fill "))
+                                .toList();
                         uses.forEach(line -> measure(meter, line));
                         // The measured transactions are undone, and so have no replies.
                         uses.forEach(line -> run(meter, line, 0));
@@ -69,7 +71,8 @@ final class LargeRedisValues {
     }
 
     private static void run(ApplyMeter meter, String line, int first) {
-        CommandResult result = meter.prepare(List.of(asRoot(command(line, first, 1)))).getFirst();
+        CommandResult result =
+                meter.prepare(List.of(asRoot(command(line, first, 1)))).getFirst();
         if (!(result instanceof CommandResult.ModuleResult(var _, RedisResult executed))
                 || executed.replies().getFirst() instanceof RedisReply.Failure) {
             throw new IllegalStateException("the command " + line + " has failed: " + result);

@@ -140,8 +140,8 @@ class ThirdLevelTest {
             call("eval", "for i = 1, 5000 do redis.call('zadd', 'z', i, ARGV[1] .. i + 1e4) end", "0", "" + part);
         }
         assertThat(run("zcard z")).isEqualTo("Int[value=50000]");
-        for (String command : List.of(
-                "'sort', 'z', 'limit', 0, 1", "'geosearch', 'z', 'fromlonlat', 0, 0, 'byradius', 1, 'm'")) {
+        for (String command :
+                List.of("'sort', 'z', 'limit', 0, 1", "'geosearch', 'z', 'fromlonlat', 0, 0, 'byradius', 1, 'm'")) {
             String script = "for i = 1, ARGV[1] do redis.call(" + command + ") end";
             assertThat(call("eval", script, "0", "1")).startsWith("Null");
             assertThat(call("eval", script, "0", "2")).doesNotStartWith("Null");
@@ -159,7 +159,8 @@ class ThirdLevelTest {
     })
     void aSortOrSearchThatStoresNothingNeedsNoLog(String line, boolean isRead) {
         raise(FeatureLevel.THIRD);
-        var words = new RedisWords(Stream.of(line.split(" ", -1)).map(Bytes::utf8).toList());
+        var words =
+                new RedisWords(Stream.of(line.split(" ", -1)).map(Bytes::utf8).toList());
         var operation = RedisOperation.Execute.of(0, words, RedisRights.ALL);
 
         assertThat(operation.onlyReads()).isEqualTo(isRead);

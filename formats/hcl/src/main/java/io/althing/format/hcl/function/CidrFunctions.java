@@ -14,7 +14,8 @@ import java.util.stream.IntStream;
 final class CidrFunctions {
     private record Prefix(BigInteger start, int length, int bits) {
         static Prefix parse(String text) {
-            CallArguments.require(!text.matches(".*:.*\\..*"), "IPv4 addresses within IPv6 addresses are not supported");
+            CallArguments.require(
+                    !text.matches(".*:.*\\..*"), "IPv4 addresses within IPv6 addresses are not supported");
             CallArguments.require(
                     text.matches("(\\d+(\\.\\d+){3}|[\\p{XDigit}:]*:[\\p{XDigit}:]*)/\\d{1,3}"),
                     "expected a range such as 10.0.0.0/16");

@@ -19,8 +19,8 @@ final class TimeFunctions {
             DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ssXXX", Locale.ROOT);
 
     /// The groups are the time, its fraction without the digits beyond nanoseconds, and its offset.
-    private static final Pattern TIME = Pattern.compile(
-            "(\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d)(?:([.,]\\d{1,9})\\d*)?(Z|[-+]\\d\\d:\\d\\d)");
+    private static final Pattern TIME =
+            Pattern.compile("(\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d)(?:([.,]\\d{1,9})\\d*)?(Z|[-+]\\d\\d:\\d\\d)");
 
     private static final Pattern SPAN = Pattern.compile("\\G(\\d+\\.?\\d*|\\.\\d+)(ns|us|µs|μs|ms|s|m|h)");
     private static final Pattern FIELD = Pattern.compile("''|'((?:[^']|'')*+)'|([A-Za-z])\\2*|'");
@@ -61,7 +61,8 @@ final class TimeFunctions {
     private static OffsetDateTime time(String text) {
         Matcher parts = TIME.matcher(text);
         CallArguments.require(parts.matches(), "expected a time such as 2030-01-31T12:00:00Z");
-        CallArguments.require(parts.group(2) == null || parts.group(2).startsWith("."), "a decimal comma is not supported");
+        CallArguments.require(
+                parts.group(2) == null || parts.group(2).startsWith("."), "a decimal comma is not supported");
         CallArguments.require(
                 parts.group(3).equals("Z") || parts.group(3).substring(1).compareTo("18:00") <= 0,
                 "an offset of more than 18 hours is not supported");

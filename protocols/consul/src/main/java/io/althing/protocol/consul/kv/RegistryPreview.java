@@ -30,7 +30,8 @@ record RegistryPreview(RegistryView view, List<RegistryOperation> changes) {
         String known = view.spellingOfNode(name);
         Registered<Node> found = view.node(known);
         for (RegistryOperation change : changes) {
-            if (change instanceof RegistryOperation.PutNode(var node, var _) && node.name().equals(known)) {
+            if (change instanceof RegistryOperation.PutNode(var node, var _)
+                    && node.name().equals(known)) {
                 found = replaced(found, node);
             } else if (deletesNode(change, known)) {
                 found = null;
@@ -42,7 +43,8 @@ record RegistryPreview(RegistryView view, List<RegistryOperation> changes) {
     @Nullable
     Registered<Node> nodeWithId(String id) {
         var added = changes.stream()
-                .flatMap(each -> each instanceof RegistryOperation.PutNode put ? Stream.of(put.node()) : Stream.empty());
+                .flatMap(
+                        each -> each instanceof RegistryOperation.PutNode put ? Stream.of(put.node()) : Stream.empty());
         return Stream.concat(added, view.nodes().stream().map(Registered::value))
                 .filter(node -> node.id().equalsIgnoreCase(id))
                 .flatMap(node -> Stream.ofNullable(node(node.name())))
@@ -72,7 +74,8 @@ record RegistryPreview(RegistryView view, List<RegistryOperation> changes) {
         CheckId known = view.spelling(id);
         Registered<Check> found = view.check(known);
         for (RegistryOperation change : changes) {
-            if (change instanceof RegistryOperation.PutCheck(var check, var _) && check.id().equals(known)) {
+            if (change instanceof RegistryOperation.PutCheck(var check, var _)
+                    && check.id().equals(known)) {
                 found = replaced(found, check);
             } else if (found != null && deletesCheck(change, found.value())) {
                 found = null;
@@ -86,16 +89,19 @@ record RegistryPreview(RegistryView view, List<RegistryOperation> changes) {
     }
 
     private static boolean deletesNode(RegistryOperation change, String node) {
-        return change instanceof RegistryOperation.DeleteNode delete && delete.node().equals(node);
+        return change instanceof RegistryOperation.DeleteNode delete
+                && delete.node().equals(node);
     }
 
     private static boolean deletesInstance(RegistryOperation change, InstanceId id) {
         return deletesNode(change, id.node())
-                || change instanceof RegistryOperation.DeleteInstance delete && delete.instance().equals(id);
+                || change instanceof RegistryOperation.DeleteInstance delete
+                        && delete.instance().equals(id);
     }
 
     private static boolean deletesCheck(RegistryOperation change, Check check) {
         return deletesInstance(change, new InstanceId(check.id().node(), check.instance()))
-                || change instanceof RegistryOperation.DeleteCheck delete && delete.check().equals(check.id());
+                || change instanceof RegistryOperation.DeleteCheck delete
+                        && delete.check().equals(check.id());
     }
 }

@@ -257,8 +257,7 @@ final class TransactionCall {
                         "failed to change " + subject + ", \"" + refused.name() + "\" doesn't exist";
                     case TOO_MANY_SPELLINGS, FULL, INVALID, TOO_LARGE ->
                         RegistryProposer.error(refused).getMessage();
-                    case NO_SUCH_LEASE, CHECK_IS_CRITICAL ->
-                        "failed to change " + subject + ": " + refused.reason();
+                    case NO_SUCH_LEASE, CHECK_IS_CRITICAL -> "failed to change " + subject + ": " + refused.reason();
                 });
     }
 

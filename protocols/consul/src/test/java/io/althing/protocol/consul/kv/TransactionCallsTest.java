@@ -128,8 +128,8 @@ class TransactionCallsTest {
 
     @Test
     void eachResultShowsTheEntryAsItsOwnOperationLeftIt() throws Exception {
-        var results = results(
-                node("set", "n4"), node("get", "n4"), node("set", "n4").replace("10.0.0.1", "10.0.0.2"));
+        var results =
+                results(node("set", "n4"), node("get", "n4"), node("set", "n4").replace("10.0.0.1", "10.0.0.2"));
 
         var nodes = results.asList().stream()
                 .map(each -> each.getAsJsonObject().getAsJsonObject("Node"))
@@ -137,7 +137,8 @@ class TransactionCallsTest {
         assertThat(nodes)
                 .extracting(each -> each.get("Address").getAsString())
                 .containsExactly("10.0.0.1", "10.0.0.1", "10.0.0.2");
-        assertThat(nodes.getFirst().get("ModifyIndex")).isEqualTo(nodes.getLast().get("ModifyIndex"));
+        assertThat(nodes.getFirst().get("ModifyIndex"))
+                .isEqualTo(nodes.getLast().get("ModifyIndex"));
         assertThat(results(node("delete", "absent"), node("get", "n4"))).hasSize(1);
     }
 

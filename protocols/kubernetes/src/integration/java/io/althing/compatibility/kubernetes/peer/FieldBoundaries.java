@@ -32,7 +32,8 @@ record FieldBoundaries(Random random) implements FieldMutations.Values {
             case QUANTITY -> List.of(sentence("quantity"));
             case TIME, MICRO_TIME -> List.of(sentence("time"));
             case BYTES -> List.of(sentence("base"));
-            case ARRAY -> of(schema.items(), null).stream().<Object>map(List::of).toList();
+            case ARRAY ->
+                of(schema.items(), null).stream().<Object>map(List::of).toList();
             case OBJECT ->
                 schema.fields().isEmpty() && schema.field("any") instanceof TypeSchema entries
                         ? of(entries, null).stream()

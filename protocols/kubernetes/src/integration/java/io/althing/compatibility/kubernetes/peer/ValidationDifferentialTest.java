@@ -99,9 +99,12 @@ class ValidationDifferentialTest {
     @Tag("thorough")
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void boundariesOfFieldsGetTheSameVerdictsAndDefaults() throws IOException {
-        for (int seed = 1; seed <= Integer.getInteger("differential.cases", Integer.getInteger("althing.effort", 1)); seed++) {
+        for (int seed = 1;
+                seed <= Integer.getInteger("differential.cases", Integer.getInteger("althing.effort", 1));
+                seed++) {
             var boundaries = new FieldBoundaries(new Random(seed));
-            compareExamples("bounded" + seed, (schema, object) -> FieldMutations.of(schema, object, boundaries), () -> true);
+            compareExamples(
+                    "bounded" + seed, (schema, object) -> FieldMutations.of(schema, object, boundaries), () -> true);
         }
         assertOnlyIntendedDifferences();
     }

@@ -79,7 +79,9 @@ record SearchCalls(NacosConfigs configs, ConfigCatalog catalog) {
         Map<String, Object> fields = names(call, release.namespace());
         Map<String, String> ofFile = NacosConfigFile.fields(release.file());
         List.of("appName", "type").forEach(name -> fields.put(name, ofFile.get(name)));
-        fields.put(call.version() == 3 ? "modifyTime" : "lastModified", release.note().millis());
+        fields.put(
+                call.version() == 3 ? "modifyTime" : "lastModified",
+                release.note().millis());
         return fields;
     }
 

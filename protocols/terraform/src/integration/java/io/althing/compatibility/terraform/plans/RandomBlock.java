@@ -83,7 +83,8 @@ final class RandomBlock {
         String names = among(Trait.SIZE, List.of("", "x", "x", "x", "y", "y", "xy", "xy", "xy", "xy", "xz", "yz"));
         return switch (repetition()) {
             case "count" -> List.of("[0]", "[1]").subList(0, names.length());
-            case "for_each" -> names.chars().mapToObj(letter -> "[\"" + key(letter) + "\"]").toList();
+            case "for_each" ->
+                names.chars().mapToObj(letter -> "[\"" + key(letter) + "\"]").toList();
             default -> List.of("");
         };
     }

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class SortCommand {
     /// The charge for sorting one element, besides that of its bytes. It lets a request that writes
     /// sort the largest key once, because all other writers wait meanwhile.
-    private static final int ELEMENT_STEPS = 80;
+    private static final int ELEMENT_STEPS = 100;
 
     private static final int PATTERN_STEPS = 20;
 
@@ -150,8 +150,9 @@ final class SortCommand {
     /// Resolves a pattern of `BY` or `GET`. The pattern `#` is the element itself. Otherwise the
     /// element replaces the first star, and the result names a string, or `KEY->FIELD` of a hash.
     private @Nullable Bytes lookUp(String pattern, Bytes element) {
-        run.step(PATTERN_STEPS + (pattern.length() + (long) element.length()) / COMPARED_BYTES_PER_STEP);
         int star = pattern.indexOf('*');
+        run.step((star < 0 ? 2 : PATTERN_STEPS)
+                + (pattern.length() + (long) element.length()) / COMPARED_BYTES_PER_STEP);
         if (star < 0) {
             return pattern.equals("#") ? element : null;
         }
