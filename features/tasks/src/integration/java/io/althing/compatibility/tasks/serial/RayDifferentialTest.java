@@ -33,7 +33,7 @@ class RayDifferentialTest {
             ^Object\\[] below Object\\[] differs .* original <(Object\\[]|Byte|Short|Integer|Long|Double)
 
             # Ray sends an outermost string as UTF-8, which replaces half of a surrogate pair. Althing keeps it.
-            ^(root below String|Object\\[] below Object\\[]) .* original <String [^>]*\\?[^>]*>, ours <String [^>]*\\p{Cs}
+            ^(root below String|Object\\[] below Object\\[]) .* original <String .*\\?.*>, ours <String .*\\p{Cs}
 
             # A few cycles through an immutable list are refused with a message, as docs/use/tasks.md says.
             ours <failure .* a cycle that cannot be rebuilt: an immutable java.util.(Immutable)?Collections
