@@ -20,6 +20,113 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
+type NameUse_Type int32
+
+const (
+	NameUse_UNSPECIFIED NameUse_Type = 0
+	NameUse_READ        NameUse_Type = 1
+	NameUse_WRITE       NameUse_Type = 2
+	NameUse_FOLLOW      NameUse_Type = 3
+	NameUse_HOLD        NameUse_Type = 4
+)
+
+// Enum value maps for NameUse_Type.
+var (
+	NameUse_Type_name = map[int32]string{
+		0: "UNSPECIFIED",
+		1: "READ",
+		2: "WRITE",
+		3: "FOLLOW",
+		4: "HOLD",
+	}
+	NameUse_Type_value = map[string]int32{
+		"UNSPECIFIED": 0,
+		"READ":        1,
+		"WRITE":       2,
+		"FOLLOW":      3,
+		"HOLD":        4,
+	}
+)
+
+func (x NameUse_Type) Enum() *NameUse_Type {
+	p := new(NameUse_Type)
+	*p = x
+	return p
+}
+
+func (x NameUse_Type) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (NameUse_Type) Descriptor() protoreflect.EnumDescriptor {
+	return file_althing_v1_activity_proto_enumTypes[0].Descriptor()
+}
+
+func (NameUse_Type) Type() protoreflect.EnumType {
+	return &file_althing_v1_activity_proto_enumTypes[0]
+}
+
+func (x NameUse_Type) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use NameUse_Type.Descriptor instead.
+func (NameUse_Type) EnumDescriptor() ([]byte, []int) {
+	return file_althing_v1_activity_proto_rawDescGZIP(), []int{11, 0}
+}
+
+type MappedApplication_Source int32
+
+const (
+	MappedApplication_UNSPECIFIED MappedApplication_Source = 0
+	MappedApplication_APPLICATION MappedApplication_Source = 1
+	MappedApplication_USER        MappedApplication_Source = 2
+	MappedApplication_ADDRESS     MappedApplication_Source = 3
+)
+
+// Enum value maps for MappedApplication_Source.
+var (
+	MappedApplication_Source_name = map[int32]string{
+		0: "UNSPECIFIED",
+		1: "APPLICATION",
+		2: "USER",
+		3: "ADDRESS",
+	}
+	MappedApplication_Source_value = map[string]int32{
+		"UNSPECIFIED": 0,
+		"APPLICATION": 1,
+		"USER":        2,
+		"ADDRESS":     3,
+	}
+)
+
+func (x MappedApplication_Source) Enum() *MappedApplication_Source {
+	p := new(MappedApplication_Source)
+	*p = x
+	return p
+}
+
+func (x MappedApplication_Source) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (MappedApplication_Source) Descriptor() protoreflect.EnumDescriptor {
+	return file_althing_v1_activity_proto_enumTypes[1].Descriptor()
+}
+
+func (MappedApplication_Source) Type() protoreflect.EnumType {
+	return &file_althing_v1_activity_proto_enumTypes[1]
+}
+
+func (x MappedApplication_Source) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use MappedApplication_Source.Descriptor instead.
+func (MappedApplication_Source) EnumDescriptor() ([]byte, []int) {
+	return file_althing_v1_activity_proto_rawDescGZIP(), []int{26, 0}
+}
+
 type LookActivityRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -544,6 +651,1700 @@ func (x *ServiceSubscriber) GetSinceMillis() int64 {
 	return 0
 }
 
+type ActivityCoverage struct {
+	state          protoimpl.MessageState `protogen:"open.v1"`
+	NowMillis      int64                  `protobuf:"varint,1,opt,name=now_millis,json=nowMillis,proto3" json:"now_millis,omitempty"`
+	SinceMillis    int64                  `protobuf:"varint,2,opt,name=since_millis,json=sinceMillis,proto3" json:"since_millis,omitempty"`
+	SinceReason    string                 `protobuf:"bytes,3,opt,name=since_reason,json=sinceReason,proto3" json:"since_reason,omitempty"`
+	Silent         []*SilentMember        `protobuf:"bytes,4,rep,name=silent,proto3" json:"silent,omitempty"`
+	IsTruncated    bool                   `protobuf:"varint,5,opt,name=is_truncated,json=isTruncated,proto3" json:"is_truncated,omitempty"`
+	HasLostClients bool                   `protobuf:"varint,6,opt,name=has_lost_clients,json=hasLostClients,proto3" json:"has_lost_clients,omitempty"`
+	IsComplete     bool                   `protobuf:"varint,7,opt,name=is_complete,json=isComplete,proto3" json:"is_complete,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
+}
+
+func (x *ActivityCoverage) Reset() {
+	*x = ActivityCoverage{}
+	mi := &file_althing_v1_activity_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ActivityCoverage) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ActivityCoverage) ProtoMessage() {}
+
+func (x *ActivityCoverage) ProtoReflect() protoreflect.Message {
+	mi := &file_althing_v1_activity_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ActivityCoverage.ProtoReflect.Descriptor instead.
+func (*ActivityCoverage) Descriptor() ([]byte, []int) {
+	return file_althing_v1_activity_proto_rawDescGZIP(), []int{7}
+}
+
+func (x *ActivityCoverage) GetNowMillis() int64 {
+	if x != nil {
+		return x.NowMillis
+	}
+	return 0
+}
+
+func (x *ActivityCoverage) GetSinceMillis() int64 {
+	if x != nil {
+		return x.SinceMillis
+	}
+	return 0
+}
+
+func (x *ActivityCoverage) GetSinceReason() string {
+	if x != nil {
+		return x.SinceReason
+	}
+	return ""
+}
+
+func (x *ActivityCoverage) GetSilent() []*SilentMember {
+	if x != nil {
+		return x.Silent
+	}
+	return nil
+}
+
+func (x *ActivityCoverage) GetIsTruncated() bool {
+	if x != nil {
+		return x.IsTruncated
+	}
+	return false
+}
+
+func (x *ActivityCoverage) GetHasLostClients() bool {
+	if x != nil {
+		return x.HasLostClients
+	}
+	return false
+}
+
+func (x *ActivityCoverage) GetIsComplete() bool {
+	if x != nil {
+		return x.IsComplete
+	}
+	return false
+}
+
+type SilentMember struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Reason        string                 `protobuf:"bytes,2,opt,name=reason,proto3" json:"reason,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SilentMember) Reset() {
+	*x = SilentMember{}
+	mi := &file_althing_v1_activity_proto_msgTypes[8]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SilentMember) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SilentMember) ProtoMessage() {}
+
+func (x *SilentMember) ProtoReflect() protoreflect.Message {
+	mi := &file_althing_v1_activity_proto_msgTypes[8]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SilentMember.ProtoReflect.Descriptor instead.
+func (*SilentMember) Descriptor() ([]byte, []int) {
+	return file_althing_v1_activity_proto_rawDescGZIP(), []int{8}
+}
+
+func (x *SilentMember) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *SilentMember) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
+type ClientIdentity struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Protocol      string                 `protobuf:"bytes,1,opt,name=protocol,proto3" json:"protocol,omitempty"`
+	User          string                 `protobuf:"bytes,2,opt,name=user,proto3" json:"user,omitempty"`
+	Application   string                 `protobuf:"bytes,3,opt,name=application,proto3" json:"application,omitempty"`
+	Address       string                 `protobuf:"bytes,4,opt,name=address,proto3" json:"address,omitempty"`
+	Library       string                 `protobuf:"bytes,5,opt,name=library,proto3" json:"library,omitempty"`
+	Team          string                 `protobuf:"bytes,6,opt,name=team,proto3" json:"team,omitempty"`
+	IsHidden      bool                   `protobuf:"varint,7,opt,name=is_hidden,json=isHidden,proto3" json:"is_hidden,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ClientIdentity) Reset() {
+	*x = ClientIdentity{}
+	mi := &file_althing_v1_activity_proto_msgTypes[9]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ClientIdentity) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ClientIdentity) ProtoMessage() {}
+
+func (x *ClientIdentity) ProtoReflect() protoreflect.Message {
+	mi := &file_althing_v1_activity_proto_msgTypes[9]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ClientIdentity.ProtoReflect.Descriptor instead.
+func (*ClientIdentity) Descriptor() ([]byte, []int) {
+	return file_althing_v1_activity_proto_rawDescGZIP(), []int{9}
+}
+
+func (x *ClientIdentity) GetProtocol() string {
+	if x != nil {
+		return x.Protocol
+	}
+	return ""
+}
+
+func (x *ClientIdentity) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *ClientIdentity) GetApplication() string {
+	if x != nil {
+		return x.Application
+	}
+	return ""
+}
+
+func (x *ClientIdentity) GetAddress() string {
+	if x != nil {
+		return x.Address
+	}
+	return ""
+}
+
+func (x *ClientIdentity) GetLibrary() string {
+	if x != nil {
+		return x.Library
+	}
+	return ""
+}
+
+func (x *ClientIdentity) GetTeam() string {
+	if x != nil {
+		return x.Team
+	}
+	return ""
+}
+
+func (x *ClientIdentity) GetIsHidden() bool {
+	if x != nil {
+		return x.IsHidden
+	}
+	return false
+}
+
+type UsedName struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Kind          string                 `protobuf:"bytes,1,opt,name=kind,proto3" json:"kind,omitempty"`
+	Name          []byte                 `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
+	IsPrefix      bool                   `protobuf:"varint,3,opt,name=is_prefix,json=isPrefix,proto3" json:"is_prefix,omitempty"`
+	IsSummary     bool                   `protobuf:"varint,4,opt,name=is_summary,json=isSummary,proto3" json:"is_summary,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *UsedName) Reset() {
+	*x = UsedName{}
+	mi := &file_althing_v1_activity_proto_msgTypes[10]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *UsedName) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*UsedName) ProtoMessage() {}
+
+func (x *UsedName) ProtoReflect() protoreflect.Message {
+	mi := &file_althing_v1_activity_proto_msgTypes[10]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use UsedName.ProtoReflect.Descriptor instead.
+func (*UsedName) Descriptor() ([]byte, []int) {
+	return file_althing_v1_activity_proto_rawDescGZIP(), []int{10}
+}
+
+func (x *UsedName) GetKind() string {
+	if x != nil {
+		return x.Kind
+	}
+	return ""
+}
+
+func (x *UsedName) GetName() []byte {
+	if x != nil {
+		return x.Name
+	}
+	return nil
+}
+
+func (x *UsedName) GetIsPrefix() bool {
+	if x != nil {
+		return x.IsPrefix
+	}
+	return false
+}
+
+func (x *UsedName) GetIsSummary() bool {
+	if x != nil {
+		return x.IsSummary
+	}
+	return false
+}
+
+type NameUse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Name          *UsedName              `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Type          NameUse_Type           `protobuf:"varint,2,opt,name=type,proto3,enum=althing.v1.NameUse_Type" json:"type,omitempty"`
+	Client        *ClientIdentity        `protobuf:"bytes,3,opt,name=client,proto3" json:"client,omitempty"`
+	Requests      int64                  `protobuf:"varint,4,opt,name=requests,proto3" json:"requests,omitempty"`
+	Open          int32                  `protobuf:"varint,5,opt,name=open,proto3" json:"open,omitempty"`
+	FirstMillis   int64                  `protobuf:"varint,6,opt,name=first_millis,json=firstMillis,proto3" json:"first_millis,omitempty"`
+	LastMillis    int64                  `protobuf:"varint,7,opt,name=last_millis,json=lastMillis,proto3" json:"last_millis,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *NameUse) Reset() {
+	*x = NameUse{}
+	mi := &file_althing_v1_activity_proto_msgTypes[11]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *NameUse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*NameUse) ProtoMessage() {}
+
+func (x *NameUse) ProtoReflect() protoreflect.Message {
+	mi := &file_althing_v1_activity_proto_msgTypes[11]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use NameUse.ProtoReflect.Descriptor instead.
+func (*NameUse) Descriptor() ([]byte, []int) {
+	return file_althing_v1_activity_proto_rawDescGZIP(), []int{11}
+}
+
+func (x *NameUse) GetName() *UsedName {
+	if x != nil {
+		return x.Name
+	}
+	return nil
+}
+
+func (x *NameUse) GetType() NameUse_Type {
+	if x != nil {
+		return x.Type
+	}
+	return NameUse_UNSPECIFIED
+}
+
+func (x *NameUse) GetClient() *ClientIdentity {
+	if x != nil {
+		return x.Client
+	}
+	return nil
+}
+
+func (x *NameUse) GetRequests() int64 {
+	if x != nil {
+		return x.Requests
+	}
+	return 0
+}
+
+func (x *NameUse) GetOpen() int32 {
+	if x != nil {
+		return x.Open
+	}
+	return 0
+}
+
+func (x *NameUse) GetFirstMillis() int64 {
+	if x != nil {
+		return x.FirstMillis
+	}
+	return 0
+}
+
+func (x *NameUse) GetLastMillis() int64 {
+	if x != nil {
+		return x.LastMillis
+	}
+	return 0
+}
+
+type ActivityLoadRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Limit         int32                  `protobuf:"varint,1,opt,name=limit,proto3" json:"limit,omitempty"`
+	Team          string                 `protobuf:"bytes,2,opt,name=team,proto3" json:"team,omitempty"`
+	Protocol      string                 `protobuf:"bytes,3,opt,name=protocol,proto3" json:"protocol,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ActivityLoadRequest) Reset() {
+	*x = ActivityLoadRequest{}
+	mi := &file_althing_v1_activity_proto_msgTypes[12]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ActivityLoadRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ActivityLoadRequest) ProtoMessage() {}
+
+func (x *ActivityLoadRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_althing_v1_activity_proto_msgTypes[12]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ActivityLoadRequest.ProtoReflect.Descriptor instead.
+func (*ActivityLoadRequest) Descriptor() ([]byte, []int) {
+	return file_althing_v1_activity_proto_rawDescGZIP(), []int{12}
+}
+
+func (x *ActivityLoadRequest) GetLimit() int32 {
+	if x != nil {
+		return x.Limit
+	}
+	return 0
+}
+
+func (x *ActivityLoadRequest) GetTeam() string {
+	if x != nil {
+		return x.Team
+	}
+	return ""
+}
+
+func (x *ActivityLoadRequest) GetProtocol() string {
+	if x != nil {
+		return x.Protocol
+	}
+	return ""
+}
+
+type ActivityLoadResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Coverage      *ActivityCoverage      `protobuf:"bytes,1,opt,name=coverage,proto3" json:"coverage,omitempty"`
+	PeriodMillis  int64                  `protobuf:"varint,2,opt,name=period_millis,json=periodMillis,proto3" json:"period_millis,omitempty"`
+	Names         []*NameLoad            `protobuf:"bytes,3,rep,name=names,proto3" json:"names,omitempty"`
+	Clients       []*ClientLoad          `protobuf:"bytes,4,rep,name=clients,proto3" json:"clients,omitempty"`
+	Slow          []*SlowClientRequest   `protobuf:"bytes,5,rep,name=slow,proto3" json:"slow,omitempty"`
+	SlowMillis    int64                  `protobuf:"varint,6,opt,name=slow_millis,json=slowMillis,proto3" json:"slow_millis,omitempty"`
+	Errors        []*ClientErrors        `protobuf:"bytes,7,rep,name=errors,proto3" json:"errors,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ActivityLoadResponse) Reset() {
+	*x = ActivityLoadResponse{}
+	mi := &file_althing_v1_activity_proto_msgTypes[13]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ActivityLoadResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ActivityLoadResponse) ProtoMessage() {}
+
+func (x *ActivityLoadResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_althing_v1_activity_proto_msgTypes[13]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ActivityLoadResponse.ProtoReflect.Descriptor instead.
+func (*ActivityLoadResponse) Descriptor() ([]byte, []int) {
+	return file_althing_v1_activity_proto_rawDescGZIP(), []int{13}
+}
+
+func (x *ActivityLoadResponse) GetCoverage() *ActivityCoverage {
+	if x != nil {
+		return x.Coverage
+	}
+	return nil
+}
+
+func (x *ActivityLoadResponse) GetPeriodMillis() int64 {
+	if x != nil {
+		return x.PeriodMillis
+	}
+	return 0
+}
+
+func (x *ActivityLoadResponse) GetNames() []*NameLoad {
+	if x != nil {
+		return x.Names
+	}
+	return nil
+}
+
+func (x *ActivityLoadResponse) GetClients() []*ClientLoad {
+	if x != nil {
+		return x.Clients
+	}
+	return nil
+}
+
+func (x *ActivityLoadResponse) GetSlow() []*SlowClientRequest {
+	if x != nil {
+		return x.Slow
+	}
+	return nil
+}
+
+func (x *ActivityLoadResponse) GetSlowMillis() int64 {
+	if x != nil {
+		return x.SlowMillis
+	}
+	return 0
+}
+
+func (x *ActivityLoadResponse) GetErrors() []*ClientErrors {
+	if x != nil {
+		return x.Errors
+	}
+	return nil
+}
+
+type NameLoad struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Name          *UsedName              `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Protocol      string                 `protobuf:"bytes,2,opt,name=protocol,proto3" json:"protocol,omitempty"`
+	PerSecond     float64                `protobuf:"fixed64,3,opt,name=per_second,json=perSecond,proto3" json:"per_second,omitempty"`
+	Reads         int64                  `protobuf:"varint,4,opt,name=reads,proto3" json:"reads,omitempty"`
+	Writes        int64                  `protobuf:"varint,5,opt,name=writes,proto3" json:"writes,omitempty"`
+	Busiest       *ClientIdentity        `protobuf:"bytes,6,opt,name=busiest,proto3" json:"busiest,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *NameLoad) Reset() {
+	*x = NameLoad{}
+	mi := &file_althing_v1_activity_proto_msgTypes[14]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *NameLoad) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*NameLoad) ProtoMessage() {}
+
+func (x *NameLoad) ProtoReflect() protoreflect.Message {
+	mi := &file_althing_v1_activity_proto_msgTypes[14]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use NameLoad.ProtoReflect.Descriptor instead.
+func (*NameLoad) Descriptor() ([]byte, []int) {
+	return file_althing_v1_activity_proto_rawDescGZIP(), []int{14}
+}
+
+func (x *NameLoad) GetName() *UsedName {
+	if x != nil {
+		return x.Name
+	}
+	return nil
+}
+
+func (x *NameLoad) GetProtocol() string {
+	if x != nil {
+		return x.Protocol
+	}
+	return ""
+}
+
+func (x *NameLoad) GetPerSecond() float64 {
+	if x != nil {
+		return x.PerSecond
+	}
+	return 0
+}
+
+func (x *NameLoad) GetReads() int64 {
+	if x != nil {
+		return x.Reads
+	}
+	return 0
+}
+
+func (x *NameLoad) GetWrites() int64 {
+	if x != nil {
+		return x.Writes
+	}
+	return 0
+}
+
+func (x *NameLoad) GetBusiest() *ClientIdentity {
+	if x != nil {
+		return x.Busiest
+	}
+	return nil
+}
+
+type ClientLoad struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Client        *ClientIdentity        `protobuf:"bytes,1,opt,name=client,proto3" json:"client,omitempty"`
+	PerSecond     float64                `protobuf:"fixed64,2,opt,name=per_second,json=perSecond,proto3" json:"per_second,omitempty"`
+	Requests      int64                  `protobuf:"varint,3,opt,name=requests,proto3" json:"requests,omitempty"`
+	Errors        int64                  `protobuf:"varint,4,opt,name=errors,proto3" json:"errors,omitempty"`
+	LastMillis    int64                  `protobuf:"varint,5,opt,name=last_millis,json=lastMillis,proto3" json:"last_millis,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ClientLoad) Reset() {
+	*x = ClientLoad{}
+	mi := &file_althing_v1_activity_proto_msgTypes[15]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ClientLoad) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ClientLoad) ProtoMessage() {}
+
+func (x *ClientLoad) ProtoReflect() protoreflect.Message {
+	mi := &file_althing_v1_activity_proto_msgTypes[15]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ClientLoad.ProtoReflect.Descriptor instead.
+func (*ClientLoad) Descriptor() ([]byte, []int) {
+	return file_althing_v1_activity_proto_rawDescGZIP(), []int{15}
+}
+
+func (x *ClientLoad) GetClient() *ClientIdentity {
+	if x != nil {
+		return x.Client
+	}
+	return nil
+}
+
+func (x *ClientLoad) GetPerSecond() float64 {
+	if x != nil {
+		return x.PerSecond
+	}
+	return 0
+}
+
+func (x *ClientLoad) GetRequests() int64 {
+	if x != nil {
+		return x.Requests
+	}
+	return 0
+}
+
+func (x *ClientLoad) GetErrors() int64 {
+	if x != nil {
+		return x.Errors
+	}
+	return 0
+}
+
+func (x *ClientLoad) GetLastMillis() int64 {
+	if x != nil {
+		return x.LastMillis
+	}
+	return 0
+}
+
+type SlowClientRequest struct {
+	state           protoimpl.MessageState `protogen:"open.v1"`
+	AtMillis        int64                  `protobuf:"varint,1,opt,name=at_millis,json=atMillis,proto3" json:"at_millis,omitempty"`
+	Member          string                 `protobuf:"bytes,2,opt,name=member,proto3" json:"member,omitempty"`
+	Client          *ClientIdentity        `protobuf:"bytes,3,opt,name=client,proto3" json:"client,omitempty"`
+	Operation       string                 `protobuf:"bytes,4,opt,name=operation,proto3" json:"operation,omitempty"`
+	Name            *UsedName              `protobuf:"bytes,5,opt,name=name,proto3" json:"name,omitempty"`
+	TookMicros      int64                  `protobuf:"varint,6,opt,name=took_micros,json=tookMicros,proto3" json:"took_micros,omitempty"`
+	Error           string                 `protobuf:"bytes,7,opt,name=error,proto3" json:"error,omitempty"`
+	QueuedMicros    int64                  `protobuf:"varint,8,opt,name=queued_micros,json=queuedMicros,proto3" json:"queued_micros,omitempty"`
+	CommittedMicros int64                  `protobuf:"varint,9,opt,name=committed_micros,json=committedMicros,proto3" json:"committed_micros,omitempty"`
+	AppliedMicros   int64                  `protobuf:"varint,10,opt,name=applied_micros,json=appliedMicros,proto3" json:"applied_micros,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
+}
+
+func (x *SlowClientRequest) Reset() {
+	*x = SlowClientRequest{}
+	mi := &file_althing_v1_activity_proto_msgTypes[16]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SlowClientRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SlowClientRequest) ProtoMessage() {}
+
+func (x *SlowClientRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_althing_v1_activity_proto_msgTypes[16]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SlowClientRequest.ProtoReflect.Descriptor instead.
+func (*SlowClientRequest) Descriptor() ([]byte, []int) {
+	return file_althing_v1_activity_proto_rawDescGZIP(), []int{16}
+}
+
+func (x *SlowClientRequest) GetAtMillis() int64 {
+	if x != nil {
+		return x.AtMillis
+	}
+	return 0
+}
+
+func (x *SlowClientRequest) GetMember() string {
+	if x != nil {
+		return x.Member
+	}
+	return ""
+}
+
+func (x *SlowClientRequest) GetClient() *ClientIdentity {
+	if x != nil {
+		return x.Client
+	}
+	return nil
+}
+
+func (x *SlowClientRequest) GetOperation() string {
+	if x != nil {
+		return x.Operation
+	}
+	return ""
+}
+
+func (x *SlowClientRequest) GetName() *UsedName {
+	if x != nil {
+		return x.Name
+	}
+	return nil
+}
+
+func (x *SlowClientRequest) GetTookMicros() int64 {
+	if x != nil {
+		return x.TookMicros
+	}
+	return 0
+}
+
+func (x *SlowClientRequest) GetError() string {
+	if x != nil {
+		return x.Error
+	}
+	return ""
+}
+
+func (x *SlowClientRequest) GetQueuedMicros() int64 {
+	if x != nil {
+		return x.QueuedMicros
+	}
+	return 0
+}
+
+func (x *SlowClientRequest) GetCommittedMicros() int64 {
+	if x != nil {
+		return x.CommittedMicros
+	}
+	return 0
+}
+
+func (x *SlowClientRequest) GetAppliedMicros() int64 {
+	if x != nil {
+		return x.AppliedMicros
+	}
+	return 0
+}
+
+type ClientErrors struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Client        *ClientIdentity        `protobuf:"bytes,1,opt,name=client,proto3" json:"client,omitempty"`
+	Operation     string                 `protobuf:"bytes,2,opt,name=operation,proto3" json:"operation,omitempty"`
+	Error         string                 `protobuf:"bytes,3,opt,name=error,proto3" json:"error,omitempty"`
+	Count         int64                  `protobuf:"varint,4,opt,name=count,proto3" json:"count,omitempty"`
+	LastMillis    int64                  `protobuf:"varint,5,opt,name=last_millis,json=lastMillis,proto3" json:"last_millis,omitempty"`
+	Name          *UsedName              `protobuf:"bytes,6,opt,name=name,proto3" json:"name,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ClientErrors) Reset() {
+	*x = ClientErrors{}
+	mi := &file_althing_v1_activity_proto_msgTypes[17]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ClientErrors) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ClientErrors) ProtoMessage() {}
+
+func (x *ClientErrors) ProtoReflect() protoreflect.Message {
+	mi := &file_althing_v1_activity_proto_msgTypes[17]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ClientErrors.ProtoReflect.Descriptor instead.
+func (*ClientErrors) Descriptor() ([]byte, []int) {
+	return file_althing_v1_activity_proto_rawDescGZIP(), []int{17}
+}
+
+func (x *ClientErrors) GetClient() *ClientIdentity {
+	if x != nil {
+		return x.Client
+	}
+	return nil
+}
+
+func (x *ClientErrors) GetOperation() string {
+	if x != nil {
+		return x.Operation
+	}
+	return ""
+}
+
+func (x *ClientErrors) GetError() string {
+	if x != nil {
+		return x.Error
+	}
+	return ""
+}
+
+func (x *ClientErrors) GetCount() int64 {
+	if x != nil {
+		return x.Count
+	}
+	return 0
+}
+
+func (x *ClientErrors) GetLastMillis() int64 {
+	if x != nil {
+		return x.LastMillis
+	}
+	return 0
+}
+
+func (x *ClientErrors) GetName() *UsedName {
+	if x != nil {
+		return x.Name
+	}
+	return nil
+}
+
+type ActivityUseRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Kind          string                 `protobuf:"bytes,1,opt,name=kind,proto3" json:"kind,omitempty"`
+	Name          []byte                 `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
+	IsPrefix      bool                   `protobuf:"varint,3,opt,name=is_prefix,json=isPrefix,proto3" json:"is_prefix,omitempty"`
+	PeriodMillis  int64                  `protobuf:"varint,4,opt,name=period_millis,json=periodMillis,proto3" json:"period_millis,omitempty"`
+	WithoutTools  bool                   `protobuf:"varint,5,opt,name=without_tools,json=withoutTools,proto3" json:"without_tools,omitempty"`
+	Limit         int32                  `protobuf:"varint,6,opt,name=limit,proto3" json:"limit,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ActivityUseRequest) Reset() {
+	*x = ActivityUseRequest{}
+	mi := &file_althing_v1_activity_proto_msgTypes[18]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ActivityUseRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ActivityUseRequest) ProtoMessage() {}
+
+func (x *ActivityUseRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_althing_v1_activity_proto_msgTypes[18]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ActivityUseRequest.ProtoReflect.Descriptor instead.
+func (*ActivityUseRequest) Descriptor() ([]byte, []int) {
+	return file_althing_v1_activity_proto_rawDescGZIP(), []int{18}
+}
+
+func (x *ActivityUseRequest) GetKind() string {
+	if x != nil {
+		return x.Kind
+	}
+	return ""
+}
+
+func (x *ActivityUseRequest) GetName() []byte {
+	if x != nil {
+		return x.Name
+	}
+	return nil
+}
+
+func (x *ActivityUseRequest) GetIsPrefix() bool {
+	if x != nil {
+		return x.IsPrefix
+	}
+	return false
+}
+
+func (x *ActivityUseRequest) GetPeriodMillis() int64 {
+	if x != nil {
+		return x.PeriodMillis
+	}
+	return 0
+}
+
+func (x *ActivityUseRequest) GetWithoutTools() bool {
+	if x != nil {
+		return x.WithoutTools
+	}
+	return false
+}
+
+func (x *ActivityUseRequest) GetLimit() int32 {
+	if x != nil {
+		return x.Limit
+	}
+	return 0
+}
+
+type ActivityUseResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Coverage      *ActivityCoverage      `protobuf:"bytes,1,opt,name=coverage,proto3" json:"coverage,omitempty"`
+	Uses          []*NameUse             `protobuf:"bytes,2,rep,name=uses,proto3" json:"uses,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ActivityUseResponse) Reset() {
+	*x = ActivityUseResponse{}
+	mi := &file_althing_v1_activity_proto_msgTypes[19]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ActivityUseResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ActivityUseResponse) ProtoMessage() {}
+
+func (x *ActivityUseResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_althing_v1_activity_proto_msgTypes[19]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ActivityUseResponse.ProtoReflect.Descriptor instead.
+func (*ActivityUseResponse) Descriptor() ([]byte, []int) {
+	return file_althing_v1_activity_proto_rawDescGZIP(), []int{19}
+}
+
+func (x *ActivityUseResponse) GetCoverage() *ActivityCoverage {
+	if x != nil {
+		return x.Coverage
+	}
+	return nil
+}
+
+func (x *ActivityUseResponse) GetUses() []*NameUse {
+	if x != nil {
+		return x.Uses
+	}
+	return nil
+}
+
+type ActivitySpaceRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Kind          string                 `protobuf:"bytes,1,opt,name=kind,proto3" json:"kind,omitempty"`
+	Prefix        []byte                 `protobuf:"bytes,2,opt,name=prefix,proto3" json:"prefix,omitempty"`
+	Limit         int32                  `protobuf:"varint,3,opt,name=limit,proto3" json:"limit,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ActivitySpaceRequest) Reset() {
+	*x = ActivitySpaceRequest{}
+	mi := &file_althing_v1_activity_proto_msgTypes[20]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ActivitySpaceRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ActivitySpaceRequest) ProtoMessage() {}
+
+func (x *ActivitySpaceRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_althing_v1_activity_proto_msgTypes[20]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ActivitySpaceRequest.ProtoReflect.Descriptor instead.
+func (*ActivitySpaceRequest) Descriptor() ([]byte, []int) {
+	return file_althing_v1_activity_proto_rawDescGZIP(), []int{20}
+}
+
+func (x *ActivitySpaceRequest) GetKind() string {
+	if x != nil {
+		return x.Kind
+	}
+	return ""
+}
+
+func (x *ActivitySpaceRequest) GetPrefix() []byte {
+	if x != nil {
+		return x.Prefix
+	}
+	return nil
+}
+
+func (x *ActivitySpaceRequest) GetLimit() int32 {
+	if x != nil {
+		return x.Limit
+	}
+	return 0
+}
+
+type ActivitySpaceResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Kinds         []*KindSpace           `protobuf:"bytes,1,rep,name=kinds,proto3" json:"kinds,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ActivitySpaceResponse) Reset() {
+	*x = ActivitySpaceResponse{}
+	mi := &file_althing_v1_activity_proto_msgTypes[21]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ActivitySpaceResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ActivitySpaceResponse) ProtoMessage() {}
+
+func (x *ActivitySpaceResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_althing_v1_activity_proto_msgTypes[21]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ActivitySpaceResponse.ProtoReflect.Descriptor instead.
+func (*ActivitySpaceResponse) Descriptor() ([]byte, []int) {
+	return file_althing_v1_activity_proto_rawDescGZIP(), []int{21}
+}
+
+func (x *ActivitySpaceResponse) GetKinds() []*KindSpace {
+	if x != nil {
+		return x.Kinds
+	}
+	return nil
+}
+
+type KindSpace struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Kind          string                 `protobuf:"bytes,1,opt,name=kind,proto3" json:"kind,omitempty"`
+	Bytes         int64                  `protobuf:"varint,2,opt,name=bytes,proto3" json:"bytes,omitempty"`
+	Count         int64                  `protobuf:"varint,3,opt,name=count,proto3" json:"count,omitempty"`
+	Prefixes      []*PrefixSpace         `protobuf:"bytes,4,rep,name=prefixes,proto3" json:"prefixes,omitempty"`
+	IsSampled     bool                   `protobuf:"varint,5,opt,name=is_sampled,json=isSampled,proto3" json:"is_sampled,omitempty"`
+	IsTruncated   bool                   `protobuf:"varint,6,opt,name=is_truncated,json=isTruncated,proto3" json:"is_truncated,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *KindSpace) Reset() {
+	*x = KindSpace{}
+	mi := &file_althing_v1_activity_proto_msgTypes[22]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *KindSpace) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*KindSpace) ProtoMessage() {}
+
+func (x *KindSpace) ProtoReflect() protoreflect.Message {
+	mi := &file_althing_v1_activity_proto_msgTypes[22]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use KindSpace.ProtoReflect.Descriptor instead.
+func (*KindSpace) Descriptor() ([]byte, []int) {
+	return file_althing_v1_activity_proto_rawDescGZIP(), []int{22}
+}
+
+func (x *KindSpace) GetKind() string {
+	if x != nil {
+		return x.Kind
+	}
+	return ""
+}
+
+func (x *KindSpace) GetBytes() int64 {
+	if x != nil {
+		return x.Bytes
+	}
+	return 0
+}
+
+func (x *KindSpace) GetCount() int64 {
+	if x != nil {
+		return x.Count
+	}
+	return 0
+}
+
+func (x *KindSpace) GetPrefixes() []*PrefixSpace {
+	if x != nil {
+		return x.Prefixes
+	}
+	return nil
+}
+
+func (x *KindSpace) GetIsSampled() bool {
+	if x != nil {
+		return x.IsSampled
+	}
+	return false
+}
+
+func (x *KindSpace) GetIsTruncated() bool {
+	if x != nil {
+		return x.IsTruncated
+	}
+	return false
+}
+
+type PrefixSpace struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Name          []byte                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	IsPrefix      bool                   `protobuf:"varint,2,opt,name=is_prefix,json=isPrefix,proto3" json:"is_prefix,omitempty"`
+	Bytes         int64                  `protobuf:"varint,3,opt,name=bytes,proto3" json:"bytes,omitempty"`
+	Count         int64                  `protobuf:"varint,4,opt,name=count,proto3" json:"count,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PrefixSpace) Reset() {
+	*x = PrefixSpace{}
+	mi := &file_althing_v1_activity_proto_msgTypes[23]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PrefixSpace) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PrefixSpace) ProtoMessage() {}
+
+func (x *PrefixSpace) ProtoReflect() protoreflect.Message {
+	mi := &file_althing_v1_activity_proto_msgTypes[23]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PrefixSpace.ProtoReflect.Descriptor instead.
+func (*PrefixSpace) Descriptor() ([]byte, []int) {
+	return file_althing_v1_activity_proto_rawDescGZIP(), []int{23}
+}
+
+func (x *PrefixSpace) GetName() []byte {
+	if x != nil {
+		return x.Name
+	}
+	return nil
+}
+
+func (x *PrefixSpace) GetIsPrefix() bool {
+	if x != nil {
+		return x.IsPrefix
+	}
+	return false
+}
+
+func (x *PrefixSpace) GetBytes() int64 {
+	if x != nil {
+		return x.Bytes
+	}
+	return 0
+}
+
+func (x *PrefixSpace) GetCount() int64 {
+	if x != nil {
+		return x.Count
+	}
+	return 0
+}
+
+type ActivityMapRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	PeriodMillis  int64                  `protobuf:"varint,1,opt,name=period_millis,json=periodMillis,proto3" json:"period_millis,omitempty"`
+	Team          string                 `protobuf:"bytes,2,opt,name=team,proto3" json:"team,omitempty"`
+	Application   string                 `protobuf:"bytes,3,opt,name=application,proto3" json:"application,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ActivityMapRequest) Reset() {
+	*x = ActivityMapRequest{}
+	mi := &file_althing_v1_activity_proto_msgTypes[24]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ActivityMapRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ActivityMapRequest) ProtoMessage() {}
+
+func (x *ActivityMapRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_althing_v1_activity_proto_msgTypes[24]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ActivityMapRequest.ProtoReflect.Descriptor instead.
+func (*ActivityMapRequest) Descriptor() ([]byte, []int) {
+	return file_althing_v1_activity_proto_rawDescGZIP(), []int{24}
+}
+
+func (x *ActivityMapRequest) GetPeriodMillis() int64 {
+	if x != nil {
+		return x.PeriodMillis
+	}
+	return 0
+}
+
+func (x *ActivityMapRequest) GetTeam() string {
+	if x != nil {
+		return x.Team
+	}
+	return ""
+}
+
+func (x *ActivityMapRequest) GetApplication() string {
+	if x != nil {
+		return x.Application
+	}
+	return ""
+}
+
+type ActivityMapResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Coverage      *ActivityCoverage      `protobuf:"bytes,1,opt,name=coverage,proto3" json:"coverage,omitempty"`
+	Applications  []*MappedApplication   `protobuf:"bytes,2,rep,name=applications,proto3" json:"applications,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ActivityMapResponse) Reset() {
+	*x = ActivityMapResponse{}
+	mi := &file_althing_v1_activity_proto_msgTypes[25]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ActivityMapResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ActivityMapResponse) ProtoMessage() {}
+
+func (x *ActivityMapResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_althing_v1_activity_proto_msgTypes[25]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ActivityMapResponse.ProtoReflect.Descriptor instead.
+func (*ActivityMapResponse) Descriptor() ([]byte, []int) {
+	return file_althing_v1_activity_proto_rawDescGZIP(), []int{25}
+}
+
+func (x *ActivityMapResponse) GetCoverage() *ActivityCoverage {
+	if x != nil {
+		return x.Coverage
+	}
+	return nil
+}
+
+func (x *ActivityMapResponse) GetApplications() []*MappedApplication {
+	if x != nil {
+		return x.Applications
+	}
+	return nil
+}
+
+type MappedApplication struct {
+	state         protoimpl.MessageState   `protogen:"open.v1"`
+	Name          string                   `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Source        MappedApplication_Source `protobuf:"varint,2,opt,name=source,proto3,enum=althing.v1.MappedApplication_Source" json:"source,omitempty"`
+	Team          string                   `protobuf:"bytes,3,opt,name=team,proto3" json:"team,omitempty"`
+	Clients       []*ClientIdentity        `protobuf:"bytes,4,rep,name=clients,proto3" json:"clients,omitempty"`
+	Uses          []*NameUse               `protobuf:"bytes,5,rep,name=uses,proto3" json:"uses,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *MappedApplication) Reset() {
+	*x = MappedApplication{}
+	mi := &file_althing_v1_activity_proto_msgTypes[26]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *MappedApplication) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*MappedApplication) ProtoMessage() {}
+
+func (x *MappedApplication) ProtoReflect() protoreflect.Message {
+	mi := &file_althing_v1_activity_proto_msgTypes[26]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use MappedApplication.ProtoReflect.Descriptor instead.
+func (*MappedApplication) Descriptor() ([]byte, []int) {
+	return file_althing_v1_activity_proto_rawDescGZIP(), []int{26}
+}
+
+func (x *MappedApplication) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *MappedApplication) GetSource() MappedApplication_Source {
+	if x != nil {
+		return x.Source
+	}
+	return MappedApplication_UNSPECIFIED
+}
+
+func (x *MappedApplication) GetTeam() string {
+	if x != nil {
+		return x.Team
+	}
+	return ""
+}
+
+func (x *MappedApplication) GetClients() []*ClientIdentity {
+	if x != nil {
+		return x.Clients
+	}
+	return nil
+}
+
+func (x *MappedApplication) GetUses() []*NameUse {
+	if x != nil {
+		return x.Uses
+	}
+	return nil
+}
+
+type MemberActivityQuery struct {
+	state        protoimpl.MessageState `protogen:"open.v1"`
+	User         string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	UserId       int64                  `protobuf:"varint,2,opt,name=user_id,json=userId,proto3" json:"user_id,omitempty"`
+	Generation   int64                  `protobuf:"varint,3,opt,name=generation,proto3" json:"generation,omitempty"`
+	Token        int64                  `protobuf:"varint,4,opt,name=token,proto3" json:"token,omitempty"`
+	AuthRevision int64                  `protobuf:"varint,5,opt,name=auth_revision,json=authRevision,proto3" json:"auth_revision,omitempty"`
+	// Types that are valid to be assigned to View:
+	//
+	//	*MemberActivityQuery_Load
+	//	*MemberActivityQuery_Use
+	//	*MemberActivityQuery_Map
+	View          isMemberActivityQuery_View `protobuf_oneof:"view"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *MemberActivityQuery) Reset() {
+	*x = MemberActivityQuery{}
+	mi := &file_althing_v1_activity_proto_msgTypes[27]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *MemberActivityQuery) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*MemberActivityQuery) ProtoMessage() {}
+
+func (x *MemberActivityQuery) ProtoReflect() protoreflect.Message {
+	mi := &file_althing_v1_activity_proto_msgTypes[27]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use MemberActivityQuery.ProtoReflect.Descriptor instead.
+func (*MemberActivityQuery) Descriptor() ([]byte, []int) {
+	return file_althing_v1_activity_proto_rawDescGZIP(), []int{27}
+}
+
+func (x *MemberActivityQuery) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *MemberActivityQuery) GetUserId() int64 {
+	if x != nil {
+		return x.UserId
+	}
+	return 0
+}
+
+func (x *MemberActivityQuery) GetGeneration() int64 {
+	if x != nil {
+		return x.Generation
+	}
+	return 0
+}
+
+func (x *MemberActivityQuery) GetToken() int64 {
+	if x != nil {
+		return x.Token
+	}
+	return 0
+}
+
+func (x *MemberActivityQuery) GetAuthRevision() int64 {
+	if x != nil {
+		return x.AuthRevision
+	}
+	return 0
+}
+
+func (x *MemberActivityQuery) GetView() isMemberActivityQuery_View {
+	if x != nil {
+		return x.View
+	}
+	return nil
+}
+
+func (x *MemberActivityQuery) GetLoad() *ActivityLoadRequest {
+	if x != nil {
+		if x, ok := x.View.(*MemberActivityQuery_Load); ok {
+			return x.Load
+		}
+	}
+	return nil
+}
+
+func (x *MemberActivityQuery) GetUse() *ActivityUseRequest {
+	if x != nil {
+		if x, ok := x.View.(*MemberActivityQuery_Use); ok {
+			return x.Use
+		}
+	}
+	return nil
+}
+
+func (x *MemberActivityQuery) GetMap() *ActivityMapRequest {
+	if x != nil {
+		if x, ok := x.View.(*MemberActivityQuery_Map); ok {
+			return x.Map
+		}
+	}
+	return nil
+}
+
+type isMemberActivityQuery_View interface {
+	isMemberActivityQuery_View()
+}
+
+type MemberActivityQuery_Load struct {
+	Load *ActivityLoadRequest `protobuf:"bytes,6,opt,name=load,proto3,oneof"`
+}
+
+type MemberActivityQuery_Use struct {
+	Use *ActivityUseRequest `protobuf:"bytes,7,opt,name=use,proto3,oneof"`
+}
+
+type MemberActivityQuery_Map struct {
+	Map *ActivityMapRequest `protobuf:"bytes,8,opt,name=map,proto3,oneof"`
+}
+
+func (*MemberActivityQuery_Load) isMemberActivityQuery_View() {}
+
+func (*MemberActivityQuery_Use) isMemberActivityQuery_View() {}
+
+func (*MemberActivityQuery_Map) isMemberActivityQuery_View() {}
+
+type MemberActivityPart struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Problem       string                 `protobuf:"bytes,1,opt,name=problem,proto3" json:"problem,omitempty"`
+	Coverage      *ActivityCoverage      `protobuf:"bytes,2,opt,name=coverage,proto3" json:"coverage,omitempty"`
+	Load          *ActivityLoadResponse  `protobuf:"bytes,3,opt,name=load,proto3" json:"load,omitempty"`
+	Uses          []*NameUse             `protobuf:"bytes,4,rep,name=uses,proto3" json:"uses,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *MemberActivityPart) Reset() {
+	*x = MemberActivityPart{}
+	mi := &file_althing_v1_activity_proto_msgTypes[28]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *MemberActivityPart) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*MemberActivityPart) ProtoMessage() {}
+
+func (x *MemberActivityPart) ProtoReflect() protoreflect.Message {
+	mi := &file_althing_v1_activity_proto_msgTypes[28]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use MemberActivityPart.ProtoReflect.Descriptor instead.
+func (*MemberActivityPart) Descriptor() ([]byte, []int) {
+	return file_althing_v1_activity_proto_rawDescGZIP(), []int{28}
+}
+
+func (x *MemberActivityPart) GetProblem() string {
+	if x != nil {
+		return x.Problem
+	}
+	return ""
+}
+
+func (x *MemberActivityPart) GetCoverage() *ActivityCoverage {
+	if x != nil {
+		return x.Coverage
+	}
+	return nil
+}
+
+func (x *MemberActivityPart) GetLoad() *ActivityLoadResponse {
+	if x != nil {
+		return x.Load
+	}
+	return nil
+}
+
+func (x *MemberActivityPart) GetUses() []*NameUse {
+	if x != nil {
+		return x.Uses
+	}
+	return nil
+}
+
 var File_althing_v1_activity_proto protoreflect.FileDescriptor
 
 const file_althing_v1_activity_proto_rawDesc = "" +
@@ -595,9 +2396,171 @@ const file_althing_v1_activity_proto_rawDesc = "" +
 	"\aservice\x18\x01 \x01(\tR\aservice\x12\x16\n" +
 	"\x06client\x18\x02 \x01(\tR\x06client\x12\x12\n" +
 	"\x04user\x18\x03 \x01(\tR\x04user\x12!\n" +
-	"\fsince_millis\x18\x04 \x01(\x03R\vsinceMillis2i\n" +
+	"\fsince_millis\x18\x04 \x01(\x03R\vsinceMillis\"\x97\x02\n" +
+	"\x10ActivityCoverage\x12\x1d\n" +
+	"\n" +
+	"now_millis\x18\x01 \x01(\x03R\tnowMillis\x12!\n" +
+	"\fsince_millis\x18\x02 \x01(\x03R\vsinceMillis\x12!\n" +
+	"\fsince_reason\x18\x03 \x01(\tR\vsinceReason\x120\n" +
+	"\x06silent\x18\x04 \x03(\v2\x18.althing.v1.SilentMemberR\x06silent\x12!\n" +
+	"\fis_truncated\x18\x05 \x01(\bR\visTruncated\x12(\n" +
+	"\x10has_lost_clients\x18\x06 \x01(\bR\x0ehasLostClients\x12\x1f\n" +
+	"\vis_complete\x18\a \x01(\bR\n" +
+	"isComplete\":\n" +
+	"\fSilentMember\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x16\n" +
+	"\x06reason\x18\x02 \x01(\tR\x06reason\"\xc7\x01\n" +
+	"\x0eClientIdentity\x12\x1a\n" +
+	"\bprotocol\x18\x01 \x01(\tR\bprotocol\x12\x12\n" +
+	"\x04user\x18\x02 \x01(\tR\x04user\x12 \n" +
+	"\vapplication\x18\x03 \x01(\tR\vapplication\x12\x18\n" +
+	"\aaddress\x18\x04 \x01(\tR\aaddress\x12\x18\n" +
+	"\alibrary\x18\x05 \x01(\tR\alibrary\x12\x12\n" +
+	"\x04team\x18\x06 \x01(\tR\x04team\x12\x1b\n" +
+	"\tis_hidden\x18\a \x01(\bR\bisHidden\"n\n" +
+	"\bUsedName\x12\x12\n" +
+	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x12\n" +
+	"\x04name\x18\x02 \x01(\fR\x04name\x12\x1b\n" +
+	"\tis_prefix\x18\x03 \x01(\bR\bisPrefix\x12\x1d\n" +
+	"\n" +
+	"is_summary\x18\x04 \x01(\bR\tisSummary\"\xcd\x02\n" +
+	"\aNameUse\x12(\n" +
+	"\x04name\x18\x01 \x01(\v2\x14.althing.v1.UsedNameR\x04name\x12,\n" +
+	"\x04type\x18\x02 \x01(\x0e2\x18.althing.v1.NameUse.TypeR\x04type\x122\n" +
+	"\x06client\x18\x03 \x01(\v2\x1a.althing.v1.ClientIdentityR\x06client\x12\x1a\n" +
+	"\brequests\x18\x04 \x01(\x03R\brequests\x12\x12\n" +
+	"\x04open\x18\x05 \x01(\x05R\x04open\x12!\n" +
+	"\ffirst_millis\x18\x06 \x01(\x03R\vfirstMillis\x12\x1f\n" +
+	"\vlast_millis\x18\a \x01(\x03R\n" +
+	"lastMillis\"B\n" +
+	"\x04Type\x12\x0f\n" +
+	"\vUNSPECIFIED\x10\x00\x12\b\n" +
+	"\x04READ\x10\x01\x12\t\n" +
+	"\x05WRITE\x10\x02\x12\n" +
+	"\n" +
+	"\x06FOLLOW\x10\x03\x12\b\n" +
+	"\x04HOLD\x10\x04\"[\n" +
+	"\x13ActivityLoadRequest\x12\x14\n" +
+	"\x05limit\x18\x01 \x01(\x05R\x05limit\x12\x12\n" +
+	"\x04team\x18\x02 \x01(\tR\x04team\x12\x1a\n" +
+	"\bprotocol\x18\x03 \x01(\tR\bprotocol\"\xd9\x02\n" +
+	"\x14ActivityLoadResponse\x128\n" +
+	"\bcoverage\x18\x01 \x01(\v2\x1c.althing.v1.ActivityCoverageR\bcoverage\x12#\n" +
+	"\rperiod_millis\x18\x02 \x01(\x03R\fperiodMillis\x12*\n" +
+	"\x05names\x18\x03 \x03(\v2\x14.althing.v1.NameLoadR\x05names\x120\n" +
+	"\aclients\x18\x04 \x03(\v2\x16.althing.v1.ClientLoadR\aclients\x121\n" +
+	"\x04slow\x18\x05 \x03(\v2\x1d.althing.v1.SlowClientRequestR\x04slow\x12\x1f\n" +
+	"\vslow_millis\x18\x06 \x01(\x03R\n" +
+	"slowMillis\x120\n" +
+	"\x06errors\x18\a \x03(\v2\x18.althing.v1.ClientErrorsR\x06errors\"\xd3\x01\n" +
+	"\bNameLoad\x12(\n" +
+	"\x04name\x18\x01 \x01(\v2\x14.althing.v1.UsedNameR\x04name\x12\x1a\n" +
+	"\bprotocol\x18\x02 \x01(\tR\bprotocol\x12\x1d\n" +
+	"\n" +
+	"per_second\x18\x03 \x01(\x01R\tperSecond\x12\x14\n" +
+	"\x05reads\x18\x04 \x01(\x03R\x05reads\x12\x16\n" +
+	"\x06writes\x18\x05 \x01(\x03R\x06writes\x124\n" +
+	"\abusiest\x18\x06 \x01(\v2\x1a.althing.v1.ClientIdentityR\abusiest\"\xb4\x01\n" +
+	"\n" +
+	"ClientLoad\x122\n" +
+	"\x06client\x18\x01 \x01(\v2\x1a.althing.v1.ClientIdentityR\x06client\x12\x1d\n" +
+	"\n" +
+	"per_second\x18\x02 \x01(\x01R\tperSecond\x12\x1a\n" +
+	"\brequests\x18\x03 \x01(\x03R\brequests\x12\x16\n" +
+	"\x06errors\x18\x04 \x01(\x03R\x06errors\x12\x1f\n" +
+	"\vlast_millis\x18\x05 \x01(\x03R\n" +
+	"lastMillis\"\xf2\x02\n" +
+	"\x11SlowClientRequest\x12\x1b\n" +
+	"\tat_millis\x18\x01 \x01(\x03R\batMillis\x12\x16\n" +
+	"\x06member\x18\x02 \x01(\tR\x06member\x122\n" +
+	"\x06client\x18\x03 \x01(\v2\x1a.althing.v1.ClientIdentityR\x06client\x12\x1c\n" +
+	"\toperation\x18\x04 \x01(\tR\toperation\x12(\n" +
+	"\x04name\x18\x05 \x01(\v2\x14.althing.v1.UsedNameR\x04name\x12\x1f\n" +
+	"\vtook_micros\x18\x06 \x01(\x03R\n" +
+	"tookMicros\x12\x14\n" +
+	"\x05error\x18\a \x01(\tR\x05error\x12#\n" +
+	"\rqueued_micros\x18\b \x01(\x03R\fqueuedMicros\x12)\n" +
+	"\x10committed_micros\x18\t \x01(\x03R\x0fcommittedMicros\x12%\n" +
+	"\x0eapplied_micros\x18\n" +
+	" \x01(\x03R\rappliedMicros\"\xd7\x01\n" +
+	"\fClientErrors\x122\n" +
+	"\x06client\x18\x01 \x01(\v2\x1a.althing.v1.ClientIdentityR\x06client\x12\x1c\n" +
+	"\toperation\x18\x02 \x01(\tR\toperation\x12\x14\n" +
+	"\x05error\x18\x03 \x01(\tR\x05error\x12\x14\n" +
+	"\x05count\x18\x04 \x01(\x03R\x05count\x12\x1f\n" +
+	"\vlast_millis\x18\x05 \x01(\x03R\n" +
+	"lastMillis\x12(\n" +
+	"\x04name\x18\x06 \x01(\v2\x14.althing.v1.UsedNameR\x04name\"\xb9\x01\n" +
+	"\x12ActivityUseRequest\x12\x12\n" +
+	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x12\n" +
+	"\x04name\x18\x02 \x01(\fR\x04name\x12\x1b\n" +
+	"\tis_prefix\x18\x03 \x01(\bR\bisPrefix\x12#\n" +
+	"\rperiod_millis\x18\x04 \x01(\x03R\fperiodMillis\x12#\n" +
+	"\rwithout_tools\x18\x05 \x01(\bR\fwithoutTools\x12\x14\n" +
+	"\x05limit\x18\x06 \x01(\x05R\x05limit\"x\n" +
+	"\x13ActivityUseResponse\x128\n" +
+	"\bcoverage\x18\x01 \x01(\v2\x1c.althing.v1.ActivityCoverageR\bcoverage\x12'\n" +
+	"\x04uses\x18\x02 \x03(\v2\x13.althing.v1.NameUseR\x04uses\"X\n" +
+	"\x14ActivitySpaceRequest\x12\x12\n" +
+	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x16\n" +
+	"\x06prefix\x18\x02 \x01(\fR\x06prefix\x12\x14\n" +
+	"\x05limit\x18\x03 \x01(\x05R\x05limit\"D\n" +
+	"\x15ActivitySpaceResponse\x12+\n" +
+	"\x05kinds\x18\x01 \x03(\v2\x15.althing.v1.KindSpaceR\x05kinds\"\xc2\x01\n" +
+	"\tKindSpace\x12\x12\n" +
+	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x14\n" +
+	"\x05bytes\x18\x02 \x01(\x03R\x05bytes\x12\x14\n" +
+	"\x05count\x18\x03 \x01(\x03R\x05count\x123\n" +
+	"\bprefixes\x18\x04 \x03(\v2\x17.althing.v1.PrefixSpaceR\bprefixes\x12\x1d\n" +
+	"\n" +
+	"is_sampled\x18\x05 \x01(\bR\tisSampled\x12!\n" +
+	"\fis_truncated\x18\x06 \x01(\bR\visTruncated\"j\n" +
+	"\vPrefixSpace\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\fR\x04name\x12\x1b\n" +
+	"\tis_prefix\x18\x02 \x01(\bR\bisPrefix\x12\x14\n" +
+	"\x05bytes\x18\x03 \x01(\x03R\x05bytes\x12\x14\n" +
+	"\x05count\x18\x04 \x01(\x03R\x05count\"o\n" +
+	"\x12ActivityMapRequest\x12#\n" +
+	"\rperiod_millis\x18\x01 \x01(\x03R\fperiodMillis\x12\x12\n" +
+	"\x04team\x18\x02 \x01(\tR\x04team\x12 \n" +
+	"\vapplication\x18\x03 \x01(\tR\vapplication\"\x92\x01\n" +
+	"\x13ActivityMapResponse\x128\n" +
+	"\bcoverage\x18\x01 \x01(\v2\x1c.althing.v1.ActivityCoverageR\bcoverage\x12A\n" +
+	"\fapplications\x18\x02 \x03(\v2\x1d.althing.v1.MappedApplicationR\fapplications\"\x9b\x02\n" +
+	"\x11MappedApplication\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12<\n" +
+	"\x06source\x18\x02 \x01(\x0e2$.althing.v1.MappedApplication.SourceR\x06source\x12\x12\n" +
+	"\x04team\x18\x03 \x01(\tR\x04team\x124\n" +
+	"\aclients\x18\x04 \x03(\v2\x1a.althing.v1.ClientIdentityR\aclients\x12'\n" +
+	"\x04uses\x18\x05 \x03(\v2\x13.althing.v1.NameUseR\x04uses\"A\n" +
+	"\x06Source\x12\x0f\n" +
+	"\vUNSPECIFIED\x10\x00\x12\x0f\n" +
+	"\vAPPLICATION\x10\x01\x12\b\n" +
+	"\x04USER\x10\x02\x12\v\n" +
+	"\aADDRESS\x10\x03\"\xc4\x02\n" +
+	"\x13MemberActivityQuery\x12\x12\n" +
+	"\x04user\x18\x01 \x01(\tR\x04user\x12\x17\n" +
+	"\auser_id\x18\x02 \x01(\x03R\x06userId\x12\x1e\n" +
+	"\n" +
+	"generation\x18\x03 \x01(\x03R\n" +
+	"generation\x12\x14\n" +
+	"\x05token\x18\x04 \x01(\x03R\x05token\x12#\n" +
+	"\rauth_revision\x18\x05 \x01(\x03R\fauthRevision\x125\n" +
+	"\x04load\x18\x06 \x01(\v2\x1f.althing.v1.ActivityLoadRequestH\x00R\x04load\x122\n" +
+	"\x03use\x18\a \x01(\v2\x1e.althing.v1.ActivityUseRequestH\x00R\x03use\x122\n" +
+	"\x03map\x18\b \x01(\v2\x1e.althing.v1.ActivityMapRequestH\x00R\x03mapB\x06\n" +
+	"\x04view\"\xc7\x01\n" +
+	"\x12MemberActivityPart\x12\x18\n" +
+	"\aproblem\x18\x01 \x01(\tR\aproblem\x128\n" +
+	"\bcoverage\x18\x02 \x01(\v2\x1c.althing.v1.ActivityCoverageR\bcoverage\x124\n" +
+	"\x04load\x18\x03 \x01(\v2 .althing.v1.ActivityLoadResponseR\x04load\x12'\n" +
+	"\x04uses\x18\x04 \x03(\v2\x13.althing.v1.NameUseR\x04uses2\xd4\x04\n" +
 	"\bActivity\x12]\n" +
-	"\x04Look\x12\x1f.althing.v1.LookActivityRequest\x1a .althing.v1.LookActivityResponse\"\x12\xda\xc9\x19\x0e\b\x05(\x012\bactivityBn\n" +
+	"\x04Look\x12\x1f.althing.v1.LookActivityRequest\x1a .althing.v1.LookActivityResponse\"\x12\xda\xc9\x19\x0e\b\x05(\x012\bactivity\x12w\n" +
+	"\x04Load\x12\x1f.althing.v1.ActivityLoadRequest\x1a .althing.v1.ActivityLoadResponse\",\xda\xc9\x19(\b\x01\x12$those that a read of each name needs\x12~\n" +
+	"\x03Use\x12\x1e.althing.v1.ActivityUseRequest\x1a\x1f.althing.v1.ActivityUseResponse\"6\xda\xc9\x192\b\x01\x12.those that a read or a write of the name needs\x12z\n" +
+	"\x05Space\x12 .althing.v1.ActivitySpaceRequest\x1a!.althing.v1.ActivitySpaceResponse\",\xda\xc9\x19(\b\x01\x12$those that a read of each name needs\x12t\n" +
+	"\x03Map\x12\x1e.althing.v1.ActivityMapRequest\x1a\x1f.althing.v1.ActivityMapResponse\",\xda\xc9\x19(\b\x01\x12$those that a read of each name needsBn\n" +
 	"\x11io.althing.api.v1P\x01Z\x1calthing.io/sdk/api/althingv1\xa2\x02\x03ALT\xaa\x02\x0eAlthing.Api.V1\xca\x02\x0eAlthing\\Api\\V1\xea\x02\x10Althing::Api::V1b\x06proto3"
 
 var (
@@ -612,29 +2575,93 @@ func file_althing_v1_activity_proto_rawDescGZIP() []byte {
 	return file_althing_v1_activity_proto_rawDescData
 }
 
-var file_althing_v1_activity_proto_msgTypes = make([]protoimpl.MessageInfo, 7)
+var file_althing_v1_activity_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
+var file_althing_v1_activity_proto_msgTypes = make([]protoimpl.MessageInfo, 29)
 var file_althing_v1_activity_proto_goTypes = []any{
-	(*LookActivityRequest)(nil),  // 0: althing.v1.LookActivityRequest
-	(*LookActivityResponse)(nil), // 1: althing.v1.LookActivityResponse
-	(*UserUsage)(nil),            // 2: althing.v1.UserUsage
-	(*LimitUsage)(nil),           // 3: althing.v1.LimitUsage
-	(*SlowRequest)(nil),          // 4: althing.v1.SlowRequest
-	(*HotKey)(nil),               // 5: althing.v1.HotKey
-	(*ServiceSubscriber)(nil),    // 6: althing.v1.ServiceSubscriber
+	(NameUse_Type)(0),             // 0: althing.v1.NameUse.Type
+	(MappedApplication_Source)(0), // 1: althing.v1.MappedApplication.Source
+	(*LookActivityRequest)(nil),   // 2: althing.v1.LookActivityRequest
+	(*LookActivityResponse)(nil),  // 3: althing.v1.LookActivityResponse
+	(*UserUsage)(nil),             // 4: althing.v1.UserUsage
+	(*LimitUsage)(nil),            // 5: althing.v1.LimitUsage
+	(*SlowRequest)(nil),           // 6: althing.v1.SlowRequest
+	(*HotKey)(nil),                // 7: althing.v1.HotKey
+	(*ServiceSubscriber)(nil),     // 8: althing.v1.ServiceSubscriber
+	(*ActivityCoverage)(nil),      // 9: althing.v1.ActivityCoverage
+	(*SilentMember)(nil),          // 10: althing.v1.SilentMember
+	(*ClientIdentity)(nil),        // 11: althing.v1.ClientIdentity
+	(*UsedName)(nil),              // 12: althing.v1.UsedName
+	(*NameUse)(nil),               // 13: althing.v1.NameUse
+	(*ActivityLoadRequest)(nil),   // 14: althing.v1.ActivityLoadRequest
+	(*ActivityLoadResponse)(nil),  // 15: althing.v1.ActivityLoadResponse
+	(*NameLoad)(nil),              // 16: althing.v1.NameLoad
+	(*ClientLoad)(nil),            // 17: althing.v1.ClientLoad
+	(*SlowClientRequest)(nil),     // 18: althing.v1.SlowClientRequest
+	(*ClientErrors)(nil),          // 19: althing.v1.ClientErrors
+	(*ActivityUseRequest)(nil),    // 20: althing.v1.ActivityUseRequest
+	(*ActivityUseResponse)(nil),   // 21: althing.v1.ActivityUseResponse
+	(*ActivitySpaceRequest)(nil),  // 22: althing.v1.ActivitySpaceRequest
+	(*ActivitySpaceResponse)(nil), // 23: althing.v1.ActivitySpaceResponse
+	(*KindSpace)(nil),             // 24: althing.v1.KindSpace
+	(*PrefixSpace)(nil),           // 25: althing.v1.PrefixSpace
+	(*ActivityMapRequest)(nil),    // 26: althing.v1.ActivityMapRequest
+	(*ActivityMapResponse)(nil),   // 27: althing.v1.ActivityMapResponse
+	(*MappedApplication)(nil),     // 28: althing.v1.MappedApplication
+	(*MemberActivityQuery)(nil),   // 29: althing.v1.MemberActivityQuery
+	(*MemberActivityPart)(nil),    // 30: althing.v1.MemberActivityPart
 }
 var file_althing_v1_activity_proto_depIdxs = []int32{
-	4, // 0: althing.v1.LookActivityResponse.slow:type_name -> althing.v1.SlowRequest
-	5, // 1: althing.v1.LookActivityResponse.hot:type_name -> althing.v1.HotKey
-	6, // 2: althing.v1.LookActivityResponse.subscribers:type_name -> althing.v1.ServiceSubscriber
-	2, // 3: althing.v1.LookActivityResponse.users:type_name -> althing.v1.UserUsage
-	3, // 4: althing.v1.UserUsage.limits:type_name -> althing.v1.LimitUsage
-	0, // 5: althing.v1.Activity.Look:input_type -> althing.v1.LookActivityRequest
-	1, // 6: althing.v1.Activity.Look:output_type -> althing.v1.LookActivityResponse
-	6, // [6:7] is the sub-list for method output_type
-	5, // [5:6] is the sub-list for method input_type
-	5, // [5:5] is the sub-list for extension type_name
-	5, // [5:5] is the sub-list for extension extendee
-	0, // [0:5] is the sub-list for field type_name
+	6,  // 0: althing.v1.LookActivityResponse.slow:type_name -> althing.v1.SlowRequest
+	7,  // 1: althing.v1.LookActivityResponse.hot:type_name -> althing.v1.HotKey
+	8,  // 2: althing.v1.LookActivityResponse.subscribers:type_name -> althing.v1.ServiceSubscriber
+	4,  // 3: althing.v1.LookActivityResponse.users:type_name -> althing.v1.UserUsage
+	5,  // 4: althing.v1.UserUsage.limits:type_name -> althing.v1.LimitUsage
+	10, // 5: althing.v1.ActivityCoverage.silent:type_name -> althing.v1.SilentMember
+	12, // 6: althing.v1.NameUse.name:type_name -> althing.v1.UsedName
+	0,  // 7: althing.v1.NameUse.type:type_name -> althing.v1.NameUse.Type
+	11, // 8: althing.v1.NameUse.client:type_name -> althing.v1.ClientIdentity
+	9,  // 9: althing.v1.ActivityLoadResponse.coverage:type_name -> althing.v1.ActivityCoverage
+	16, // 10: althing.v1.ActivityLoadResponse.names:type_name -> althing.v1.NameLoad
+	17, // 11: althing.v1.ActivityLoadResponse.clients:type_name -> althing.v1.ClientLoad
+	18, // 12: althing.v1.ActivityLoadResponse.slow:type_name -> althing.v1.SlowClientRequest
+	19, // 13: althing.v1.ActivityLoadResponse.errors:type_name -> althing.v1.ClientErrors
+	12, // 14: althing.v1.NameLoad.name:type_name -> althing.v1.UsedName
+	11, // 15: althing.v1.NameLoad.busiest:type_name -> althing.v1.ClientIdentity
+	11, // 16: althing.v1.ClientLoad.client:type_name -> althing.v1.ClientIdentity
+	11, // 17: althing.v1.SlowClientRequest.client:type_name -> althing.v1.ClientIdentity
+	12, // 18: althing.v1.SlowClientRequest.name:type_name -> althing.v1.UsedName
+	11, // 19: althing.v1.ClientErrors.client:type_name -> althing.v1.ClientIdentity
+	12, // 20: althing.v1.ClientErrors.name:type_name -> althing.v1.UsedName
+	9,  // 21: althing.v1.ActivityUseResponse.coverage:type_name -> althing.v1.ActivityCoverage
+	13, // 22: althing.v1.ActivityUseResponse.uses:type_name -> althing.v1.NameUse
+	24, // 23: althing.v1.ActivitySpaceResponse.kinds:type_name -> althing.v1.KindSpace
+	25, // 24: althing.v1.KindSpace.prefixes:type_name -> althing.v1.PrefixSpace
+	9,  // 25: althing.v1.ActivityMapResponse.coverage:type_name -> althing.v1.ActivityCoverage
+	28, // 26: althing.v1.ActivityMapResponse.applications:type_name -> althing.v1.MappedApplication
+	1,  // 27: althing.v1.MappedApplication.source:type_name -> althing.v1.MappedApplication.Source
+	11, // 28: althing.v1.MappedApplication.clients:type_name -> althing.v1.ClientIdentity
+	13, // 29: althing.v1.MappedApplication.uses:type_name -> althing.v1.NameUse
+	14, // 30: althing.v1.MemberActivityQuery.load:type_name -> althing.v1.ActivityLoadRequest
+	20, // 31: althing.v1.MemberActivityQuery.use:type_name -> althing.v1.ActivityUseRequest
+	26, // 32: althing.v1.MemberActivityQuery.map:type_name -> althing.v1.ActivityMapRequest
+	9,  // 33: althing.v1.MemberActivityPart.coverage:type_name -> althing.v1.ActivityCoverage
+	15, // 34: althing.v1.MemberActivityPart.load:type_name -> althing.v1.ActivityLoadResponse
+	13, // 35: althing.v1.MemberActivityPart.uses:type_name -> althing.v1.NameUse
+	2,  // 36: althing.v1.Activity.Look:input_type -> althing.v1.LookActivityRequest
+	14, // 37: althing.v1.Activity.Load:input_type -> althing.v1.ActivityLoadRequest
+	20, // 38: althing.v1.Activity.Use:input_type -> althing.v1.ActivityUseRequest
+	22, // 39: althing.v1.Activity.Space:input_type -> althing.v1.ActivitySpaceRequest
+	26, // 40: althing.v1.Activity.Map:input_type -> althing.v1.ActivityMapRequest
+	3,  // 41: althing.v1.Activity.Look:output_type -> althing.v1.LookActivityResponse
+	15, // 42: althing.v1.Activity.Load:output_type -> althing.v1.ActivityLoadResponse
+	21, // 43: althing.v1.Activity.Use:output_type -> althing.v1.ActivityUseResponse
+	23, // 44: althing.v1.Activity.Space:output_type -> althing.v1.ActivitySpaceResponse
+	27, // 45: althing.v1.Activity.Map:output_type -> althing.v1.ActivityMapResponse
+	41, // [41:46] is the sub-list for method output_type
+	36, // [36:41] is the sub-list for method input_type
+	36, // [36:36] is the sub-list for extension type_name
+	36, // [36:36] is the sub-list for extension extendee
+	0,  // [0:36] is the sub-list for field type_name
 }
 
 func init() { file_althing_v1_activity_proto_init() }
@@ -643,18 +2670,24 @@ func file_althing_v1_activity_proto_init() {
 		return
 	}
 	file_althing_v1_options_proto_init()
+	file_althing_v1_activity_proto_msgTypes[27].OneofWrappers = []any{
+		(*MemberActivityQuery_Load)(nil),
+		(*MemberActivityQuery_Use)(nil),
+		(*MemberActivityQuery_Map)(nil),
+	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_althing_v1_activity_proto_rawDesc), len(file_althing_v1_activity_proto_rawDesc)),
-			NumEnums:      0,
-			NumMessages:   7,
+			NumEnums:      2,
+			NumMessages:   29,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
 		GoTypes:           file_althing_v1_activity_proto_goTypes,
 		DependencyIndexes: file_althing_v1_activity_proto_depIdxs,
+		EnumInfos:         file_althing_v1_activity_proto_enumTypes,
 		MessageInfos:      file_althing_v1_activity_proto_msgTypes,
 	}.Build()
 	File_althing_v1_activity_proto = out.File

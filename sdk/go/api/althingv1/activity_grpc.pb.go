@@ -18,7 +18,11 @@ import (
 const _ = grpc.SupportPackageIsVersion9
 
 const (
-	Activity_Look_FullMethodName = "/althing.v1.Activity/Look"
+	Activity_Look_FullMethodName  = "/althing.v1.Activity/Look"
+	Activity_Load_FullMethodName  = "/althing.v1.Activity/Load"
+	Activity_Use_FullMethodName   = "/althing.v1.Activity/Use"
+	Activity_Space_FullMethodName = "/althing.v1.Activity/Space"
+	Activity_Map_FullMethodName   = "/althing.v1.Activity/Map"
 )
 
 // ActivityClient is the client API for Activity service.
@@ -26,6 +30,10 @@ const (
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 type ActivityClient interface {
 	Look(ctx context.Context, in *LookActivityRequest, opts ...grpc.CallOption) (*LookActivityResponse, error)
+	Load(ctx context.Context, in *ActivityLoadRequest, opts ...grpc.CallOption) (*ActivityLoadResponse, error)
+	Use(ctx context.Context, in *ActivityUseRequest, opts ...grpc.CallOption) (*ActivityUseResponse, error)
+	Space(ctx context.Context, in *ActivitySpaceRequest, opts ...grpc.CallOption) (*ActivitySpaceResponse, error)
+	Map(ctx context.Context, in *ActivityMapRequest, opts ...grpc.CallOption) (*ActivityMapResponse, error)
 }
 
 type activityClient struct {
@@ -46,11 +54,55 @@ func (c *activityClient) Look(ctx context.Context, in *LookActivityRequest, opts
 	return out, nil
 }
 
+func (c *activityClient) Load(ctx context.Context, in *ActivityLoadRequest, opts ...grpc.CallOption) (*ActivityLoadResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ActivityLoadResponse)
+	err := c.cc.Invoke(ctx, Activity_Load_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *activityClient) Use(ctx context.Context, in *ActivityUseRequest, opts ...grpc.CallOption) (*ActivityUseResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ActivityUseResponse)
+	err := c.cc.Invoke(ctx, Activity_Use_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *activityClient) Space(ctx context.Context, in *ActivitySpaceRequest, opts ...grpc.CallOption) (*ActivitySpaceResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ActivitySpaceResponse)
+	err := c.cc.Invoke(ctx, Activity_Space_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *activityClient) Map(ctx context.Context, in *ActivityMapRequest, opts ...grpc.CallOption) (*ActivityMapResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ActivityMapResponse)
+	err := c.cc.Invoke(ctx, Activity_Map_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 // ActivityServer is the server API for Activity service.
 // All implementations must embed UnimplementedActivityServer
 // for forward compatibility.
 type ActivityServer interface {
 	Look(context.Context, *LookActivityRequest) (*LookActivityResponse, error)
+	Load(context.Context, *ActivityLoadRequest) (*ActivityLoadResponse, error)
+	Use(context.Context, *ActivityUseRequest) (*ActivityUseResponse, error)
+	Space(context.Context, *ActivitySpaceRequest) (*ActivitySpaceResponse, error)
+	Map(context.Context, *ActivityMapRequest) (*ActivityMapResponse, error)
 	mustEmbedUnimplementedActivityServer()
 }
 
@@ -63,6 +115,18 @@ type UnimplementedActivityServer struct{}
 
 func (UnimplementedActivityServer) Look(context.Context, *LookActivityRequest) (*LookActivityResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Look not implemented")
+}
+func (UnimplementedActivityServer) Load(context.Context, *ActivityLoadRequest) (*ActivityLoadResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method Load not implemented")
+}
+func (UnimplementedActivityServer) Use(context.Context, *ActivityUseRequest) (*ActivityUseResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method Use not implemented")
+}
+func (UnimplementedActivityServer) Space(context.Context, *ActivitySpaceRequest) (*ActivitySpaceResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method Space not implemented")
+}
+func (UnimplementedActivityServer) Map(context.Context, *ActivityMapRequest) (*ActivityMapResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method Map not implemented")
 }
 func (UnimplementedActivityServer) mustEmbedUnimplementedActivityServer() {}
 func (UnimplementedActivityServer) testEmbeddedByValue()                  {}
@@ -103,6 +167,78 @@ func _Activity_Look_Handler(srv interface{}, ctx context.Context, dec func(inter
 	return interceptor(ctx, in, info, handler)
 }
 
+func _Activity_Load_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ActivityLoadRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(ActivityServer).Load(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Activity_Load_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(ActivityServer).Load(ctx, req.(*ActivityLoadRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Activity_Use_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ActivityUseRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(ActivityServer).Use(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Activity_Use_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(ActivityServer).Use(ctx, req.(*ActivityUseRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Activity_Space_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ActivitySpaceRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(ActivityServer).Space(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Activity_Space_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(ActivityServer).Space(ctx, req.(*ActivitySpaceRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Activity_Map_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ActivityMapRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(ActivityServer).Map(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Activity_Map_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(ActivityServer).Map(ctx, req.(*ActivityMapRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 // Activity_ServiceDesc is the grpc.ServiceDesc for Activity service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -113,6 +249,22 @@ var Activity_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "Look",
 			Handler:    _Activity_Look_Handler,
+		},
+		{
+			MethodName: "Load",
+			Handler:    _Activity_Load_Handler,
+		},
+		{
+			MethodName: "Use",
+			Handler:    _Activity_Use_Handler,
+		},
+		{
+			MethodName: "Space",
+			Handler:    _Activity_Space_Handler,
+		},
+		{
+			MethodName: "Map",
+			Handler:    _Activity_Map_Handler,
 		},
 	},
 	Streams:  []grpc.StreamDesc{},

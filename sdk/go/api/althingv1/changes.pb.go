@@ -193,6 +193,7 @@ type ListChangesRequest struct {
 	User          string                 `protobuf:"bytes,4,opt,name=user,proto3" json:"user,omitempty"`
 	Limit         int32                  `protobuf:"varint,5,opt,name=limit,proto3" json:"limit,omitempty"`
 	Page          string                 `protobuf:"bytes,6,opt,name=page,proto3" json:"page,omitempty"`
+	Name          string                 `protobuf:"bytes,7,opt,name=name,proto3" json:"name,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -265,6 +266,13 @@ func (x *ListChangesRequest) GetLimit() int32 {
 func (x *ListChangesRequest) GetPage() string {
 	if x != nil {
 		return x.Page
+	}
+	return ""
+}
+
+func (x *ListChangesRequest) GetName() string {
+	if x != nil {
+		return x.Name
 	}
 	return ""
 }
@@ -683,14 +691,15 @@ const file_althing_v1_changes_proto_rawDesc = "" +
 	"\x05Cause\x12\v\n" +
 	"\aREQUEST\x10\x00\x12\x0f\n" +
 	"\vLEASE_ENDED\x10\x01\x12\x11\n" +
-	"\rLEASE_EXPIRED\x10\x02\"\x9f\x01\n" +
+	"\rLEASE_EXPIRED\x10\x02\"\xb3\x01\n" +
 	"\x12ListChangesRequest\x12#\n" +
 	"\rperiod_millis\x18\x01 \x01(\x03R\fperiodMillis\x12\x12\n" +
 	"\x04team\x18\x02 \x01(\tR\x04team\x12\x12\n" +
 	"\x04kind\x18\x03 \x01(\tR\x04kind\x12\x12\n" +
 	"\x04user\x18\x04 \x01(\tR\x04user\x12\x14\n" +
 	"\x05limit\x18\x05 \x01(\x05R\x05limit\x12\x12\n" +
-	"\x04page\x18\x06 \x01(\tR\x04page\"\x8f\x01\n" +
+	"\x04page\x18\x06 \x01(\tR\x04page\x12\x12\n" +
+	"\x04name\x18\a \x01(\tR\x04name\"\x8f\x01\n" +
 	"\x13ListChangesResponse\x120\n" +
 	"\achanges\x18\x01 \x03(\v2\x16.althing.v1.PastChangeR\achanges\x12\x1b\n" +
 	"\tnext_page\x18\x02 \x01(\tR\bnextPage\x12)\n" +

@@ -188,7 +188,7 @@ func (x Settlement_Outcome) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Settlement_Outcome.Descriptor instead.
 func (Settlement_Outcome) EnumDescriptor() ([]byte, []int) {
-	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{32, 0}
+	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{35, 0}
 }
 
 type Topic struct {
@@ -1467,6 +1467,178 @@ func (x *PublishResponse) GetDeliverAtMillis() int64 {
 	return 0
 }
 
+type ListScheduledRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Topic         string                 `protobuf:"bytes,1,opt,name=topic,proto3" json:"topic,omitempty"`
+	Limit         int32                  `protobuf:"varint,2,opt,name=limit,proto3" json:"limit,omitempty"`
+	Page          string                 `protobuf:"bytes,3,opt,name=page,proto3" json:"page,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ListScheduledRequest) Reset() {
+	*x = ListScheduledRequest{}
+	mi := &file_althing_v1_messaging_proto_msgTypes[19]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ListScheduledRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ListScheduledRequest) ProtoMessage() {}
+
+func (x *ListScheduledRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_althing_v1_messaging_proto_msgTypes[19]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ListScheduledRequest.ProtoReflect.Descriptor instead.
+func (*ListScheduledRequest) Descriptor() ([]byte, []int) {
+	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{19}
+}
+
+func (x *ListScheduledRequest) GetTopic() string {
+	if x != nil {
+		return x.Topic
+	}
+	return ""
+}
+
+func (x *ListScheduledRequest) GetLimit() int32 {
+	if x != nil {
+		return x.Limit
+	}
+	return 0
+}
+
+func (x *ListScheduledRequest) GetPage() string {
+	if x != nil {
+		return x.Page
+	}
+	return ""
+}
+
+type ListScheduledResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Messages      []*DelayedMessage      `protobuf:"bytes,1,rep,name=messages,proto3" json:"messages,omitempty"`
+	NextPage      string                 `protobuf:"bytes,2,opt,name=next_page,json=nextPage,proto3" json:"next_page,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ListScheduledResponse) Reset() {
+	*x = ListScheduledResponse{}
+	mi := &file_althing_v1_messaging_proto_msgTypes[20]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ListScheduledResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ListScheduledResponse) ProtoMessage() {}
+
+func (x *ListScheduledResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_althing_v1_messaging_proto_msgTypes[20]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ListScheduledResponse.ProtoReflect.Descriptor instead.
+func (*ListScheduledResponse) Descriptor() ([]byte, []int) {
+	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{20}
+}
+
+func (x *ListScheduledResponse) GetMessages() []*DelayedMessage {
+	if x != nil {
+		return x.Messages
+	}
+	return nil
+}
+
+func (x *ListScheduledResponse) GetNextPage() string {
+	if x != nil {
+		return x.NextPage
+	}
+	return ""
+}
+
+type DelayedMessage struct {
+	state         protoimpl.MessageState  `protogen:"open.v1"`
+	Message       *TopicMessage           `protobuf:"bytes,1,opt,name=message,proto3" json:"message,omitempty"`
+	DueMillis     int64                   `protobuf:"varint,2,opt,name=due_millis,json=dueMillis,proto3" json:"due_millis,omitempty"`
+	Cancel        *CancelScheduledRequest `protobuf:"bytes,3,opt,name=cancel,proto3" json:"cancel,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DelayedMessage) Reset() {
+	*x = DelayedMessage{}
+	mi := &file_althing_v1_messaging_proto_msgTypes[21]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DelayedMessage) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DelayedMessage) ProtoMessage() {}
+
+func (x *DelayedMessage) ProtoReflect() protoreflect.Message {
+	mi := &file_althing_v1_messaging_proto_msgTypes[21]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DelayedMessage.ProtoReflect.Descriptor instead.
+func (*DelayedMessage) Descriptor() ([]byte, []int) {
+	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{21}
+}
+
+func (x *DelayedMessage) GetMessage() *TopicMessage {
+	if x != nil {
+		return x.Message
+	}
+	return nil
+}
+
+func (x *DelayedMessage) GetDueMillis() int64 {
+	if x != nil {
+		return x.DueMillis
+	}
+	return 0
+}
+
+func (x *DelayedMessage) GetCancel() *CancelScheduledRequest {
+	if x != nil {
+		return x.Cancel
+	}
+	return nil
+}
+
 type CancelScheduledRequest struct {
 	state           protoimpl.MessageState `protogen:"open.v1"`
 	DeliverAtMillis int64                  `protobuf:"varint,1,opt,name=deliver_at_millis,json=deliverAtMillis,proto3" json:"deliver_at_millis,omitempty"`
@@ -1477,7 +1649,7 @@ type CancelScheduledRequest struct {
 
 func (x *CancelScheduledRequest) Reset() {
 	*x = CancelScheduledRequest{}
-	mi := &file_althing_v1_messaging_proto_msgTypes[19]
+	mi := &file_althing_v1_messaging_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1489,7 +1661,7 @@ func (x *CancelScheduledRequest) String() string {
 func (*CancelScheduledRequest) ProtoMessage() {}
 
 func (x *CancelScheduledRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_messaging_proto_msgTypes[19]
+	mi := &file_althing_v1_messaging_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1502,7 +1674,7 @@ func (x *CancelScheduledRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CancelScheduledRequest.ProtoReflect.Descriptor instead.
 func (*CancelScheduledRequest) Descriptor() ([]byte, []int) {
-	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{19}
+	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *CancelScheduledRequest) GetDeliverAtMillis() int64 {
@@ -1531,7 +1703,7 @@ type KeyChange struct {
 
 func (x *KeyChange) Reset() {
 	*x = KeyChange{}
-	mi := &file_althing_v1_messaging_proto_msgTypes[20]
+	mi := &file_althing_v1_messaging_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1543,7 +1715,7 @@ func (x *KeyChange) String() string {
 func (*KeyChange) ProtoMessage() {}
 
 func (x *KeyChange) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_messaging_proto_msgTypes[20]
+	mi := &file_althing_v1_messaging_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1556,7 +1728,7 @@ func (x *KeyChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyChange.ProtoReflect.Descriptor instead.
 func (*KeyChange) Descriptor() ([]byte, []int) {
-	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{20}
+	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *KeyChange) GetKey() []byte {
@@ -1598,7 +1770,7 @@ type LockRelease struct {
 
 func (x *LockRelease) Reset() {
 	*x = LockRelease{}
-	mi := &file_althing_v1_messaging_proto_msgTypes[21]
+	mi := &file_althing_v1_messaging_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1610,7 +1782,7 @@ func (x *LockRelease) String() string {
 func (*LockRelease) ProtoMessage() {}
 
 func (x *LockRelease) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_messaging_proto_msgTypes[21]
+	mi := &file_althing_v1_messaging_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1623,7 +1795,7 @@ func (x *LockRelease) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LockRelease.ProtoReflect.Descriptor instead.
 func (*LockRelease) Descriptor() ([]byte, []int) {
-	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{21}
+	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *LockRelease) GetClaimant() *Claimant {
@@ -1657,7 +1829,7 @@ type KeyComparison struct {
 
 func (x *KeyComparison) Reset() {
 	*x = KeyComparison{}
-	mi := &file_althing_v1_messaging_proto_msgTypes[22]
+	mi := &file_althing_v1_messaging_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1669,7 +1841,7 @@ func (x *KeyComparison) String() string {
 func (*KeyComparison) ProtoMessage() {}
 
 func (x *KeyComparison) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_messaging_proto_msgTypes[22]
+	mi := &file_althing_v1_messaging_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1682,7 +1854,7 @@ func (x *KeyComparison) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyComparison.ProtoReflect.Descriptor instead.
 func (*KeyComparison) Descriptor() ([]byte, []int) {
-	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{22}
+	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *KeyComparison) GetKey() []byte {
@@ -1710,7 +1882,7 @@ type HeldResource struct {
 
 func (x *HeldResource) Reset() {
 	*x = HeldResource{}
-	mi := &file_althing_v1_messaging_proto_msgTypes[23]
+	mi := &file_althing_v1_messaging_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1722,7 +1894,7 @@ func (x *HeldResource) String() string {
 func (*HeldResource) ProtoMessage() {}
 
 func (x *HeldResource) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_messaging_proto_msgTypes[23]
+	mi := &file_althing_v1_messaging_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1735,7 +1907,7 @@ func (x *HeldResource) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HeldResource.ProtoReflect.Descriptor instead.
 func (*HeldResource) Descriptor() ([]byte, []int) {
-	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{23}
+	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *HeldResource) GetClaimant() *Claimant {
@@ -1770,7 +1942,7 @@ type Acknowledgement struct {
 
 func (x *Acknowledgement) Reset() {
 	*x = Acknowledgement{}
-	mi := &file_althing_v1_messaging_proto_msgTypes[24]
+	mi := &file_althing_v1_messaging_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1782,7 +1954,7 @@ func (x *Acknowledgement) String() string {
 func (*Acknowledgement) ProtoMessage() {}
 
 func (x *Acknowledgement) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_messaging_proto_msgTypes[24]
+	mi := &file_althing_v1_messaging_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1795,7 +1967,7 @@ func (x *Acknowledgement) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Acknowledgement.ProtoReflect.Descriptor instead.
 func (*Acknowledgement) Descriptor() ([]byte, []int) {
-	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{24}
+	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Acknowledgement) GetTopic() string {
@@ -1838,7 +2010,7 @@ type CommitRequest struct {
 
 func (x *CommitRequest) Reset() {
 	*x = CommitRequest{}
-	mi := &file_althing_v1_messaging_proto_msgTypes[25]
+	mi := &file_althing_v1_messaging_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1850,7 +2022,7 @@ func (x *CommitRequest) String() string {
 func (*CommitRequest) ProtoMessage() {}
 
 func (x *CommitRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_messaging_proto_msgTypes[25]
+	mi := &file_althing_v1_messaging_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1863,7 +2035,7 @@ func (x *CommitRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitRequest.ProtoReflect.Descriptor instead.
 func (*CommitRequest) Descriptor() ([]byte, []int) {
-	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{25}
+	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *CommitRequest) GetMessages() []*PublishRequest {
@@ -1953,7 +2125,7 @@ type CommitResponse struct {
 
 func (x *CommitResponse) Reset() {
 	*x = CommitResponse{}
-	mi := &file_althing_v1_messaging_proto_msgTypes[26]
+	mi := &file_althing_v1_messaging_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1965,7 +2137,7 @@ func (x *CommitResponse) String() string {
 func (*CommitResponse) ProtoMessage() {}
 
 func (x *CommitResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_messaging_proto_msgTypes[26]
+	mi := &file_althing_v1_messaging_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1978,7 +2150,7 @@ func (x *CommitResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitResponse.ProtoReflect.Descriptor instead.
 func (*CommitResponse) Descriptor() ([]byte, []int) {
-	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{26}
+	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *CommitResponse) GetRevision() int64 {
@@ -2010,7 +2182,7 @@ type ReceivedMessage struct {
 
 func (x *ReceivedMessage) Reset() {
 	*x = ReceivedMessage{}
-	mi := &file_althing_v1_messaging_proto_msgTypes[27]
+	mi := &file_althing_v1_messaging_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2022,7 +2194,7 @@ func (x *ReceivedMessage) String() string {
 func (*ReceivedMessage) ProtoMessage() {}
 
 func (x *ReceivedMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_messaging_proto_msgTypes[27]
+	mi := &file_althing_v1_messaging_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2035,7 +2207,7 @@ func (x *ReceivedMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReceivedMessage.ProtoReflect.Descriptor instead.
 func (*ReceivedMessage) Descriptor() ([]byte, []int) {
-	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{27}
+	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *ReceivedMessage) GetMessage() *TopicMessage {
@@ -2103,7 +2275,7 @@ type ConsumeRequest struct {
 
 func (x *ConsumeRequest) Reset() {
 	*x = ConsumeRequest{}
-	mi := &file_althing_v1_messaging_proto_msgTypes[28]
+	mi := &file_althing_v1_messaging_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2115,7 +2287,7 @@ func (x *ConsumeRequest) String() string {
 func (*ConsumeRequest) ProtoMessage() {}
 
 func (x *ConsumeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_messaging_proto_msgTypes[28]
+	mi := &file_althing_v1_messaging_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2128,7 +2300,7 @@ func (x *ConsumeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConsumeRequest.ProtoReflect.Descriptor instead.
 func (*ConsumeRequest) Descriptor() ([]byte, []int) {
-	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{28}
+	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *ConsumeRequest) GetTopic() string {
@@ -2200,7 +2372,7 @@ type ConsumeResponse struct {
 
 func (x *ConsumeResponse) Reset() {
 	*x = ConsumeResponse{}
-	mi := &file_althing_v1_messaging_proto_msgTypes[29]
+	mi := &file_althing_v1_messaging_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2212,7 +2384,7 @@ func (x *ConsumeResponse) String() string {
 func (*ConsumeResponse) ProtoMessage() {}
 
 func (x *ConsumeResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_messaging_proto_msgTypes[29]
+	mi := &file_althing_v1_messaging_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2225,7 +2397,7 @@ func (x *ConsumeResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConsumeResponse.ProtoReflect.Descriptor instead.
 func (*ConsumeResponse) Descriptor() ([]byte, []int) {
-	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{29}
+	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *ConsumeResponse) GetMessages() []*ReceivedMessage {
@@ -2278,7 +2450,7 @@ type TakeRequest struct {
 
 func (x *TakeRequest) Reset() {
 	*x = TakeRequest{}
-	mi := &file_althing_v1_messaging_proto_msgTypes[30]
+	mi := &file_althing_v1_messaging_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2290,7 +2462,7 @@ func (x *TakeRequest) String() string {
 func (*TakeRequest) ProtoMessage() {}
 
 func (x *TakeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_messaging_proto_msgTypes[30]
+	mi := &file_althing_v1_messaging_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2303,7 +2475,7 @@ func (x *TakeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TakeRequest.ProtoReflect.Descriptor instead.
 func (*TakeRequest) Descriptor() ([]byte, []int) {
-	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{30}
+	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *TakeRequest) GetTopic() string {
@@ -2364,7 +2536,7 @@ type TakeResponse struct {
 
 func (x *TakeResponse) Reset() {
 	*x = TakeResponse{}
-	mi := &file_althing_v1_messaging_proto_msgTypes[31]
+	mi := &file_althing_v1_messaging_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2376,7 +2548,7 @@ func (x *TakeResponse) String() string {
 func (*TakeResponse) ProtoMessage() {}
 
 func (x *TakeResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_messaging_proto_msgTypes[31]
+	mi := &file_althing_v1_messaging_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2389,7 +2561,7 @@ func (x *TakeResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TakeResponse.ProtoReflect.Descriptor instead.
 func (*TakeResponse) Descriptor() ([]byte, []int) {
-	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{31}
+	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *TakeResponse) GetMessages() []*ReceivedMessage {
@@ -2412,7 +2584,7 @@ type Settlement struct {
 
 func (x *Settlement) Reset() {
 	*x = Settlement{}
-	mi := &file_althing_v1_messaging_proto_msgTypes[32]
+	mi := &file_althing_v1_messaging_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2424,7 +2596,7 @@ func (x *Settlement) String() string {
 func (*Settlement) ProtoMessage() {}
 
 func (x *Settlement) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_messaging_proto_msgTypes[32]
+	mi := &file_althing_v1_messaging_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2437,7 +2609,7 @@ func (x *Settlement) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settlement.ProtoReflect.Descriptor instead.
 func (*Settlement) Descriptor() ([]byte, []int) {
-	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{32}
+	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *Settlement) GetHandles() []string {
@@ -2486,7 +2658,7 @@ type SettleRequest struct {
 
 func (x *SettleRequest) Reset() {
 	*x = SettleRequest{}
-	mi := &file_althing_v1_messaging_proto_msgTypes[33]
+	mi := &file_althing_v1_messaging_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2498,7 +2670,7 @@ func (x *SettleRequest) String() string {
 func (*SettleRequest) ProtoMessage() {}
 
 func (x *SettleRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_messaging_proto_msgTypes[33]
+	mi := &file_althing_v1_messaging_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2511,7 +2683,7 @@ func (x *SettleRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SettleRequest.ProtoReflect.Descriptor instead.
 func (*SettleRequest) Descriptor() ([]byte, []int) {
-	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{33}
+	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *SettleRequest) GetTopic() string {
@@ -2545,7 +2717,7 @@ type SettleResponse struct {
 
 func (x *SettleResponse) Reset() {
 	*x = SettleResponse{}
-	mi := &file_althing_v1_messaging_proto_msgTypes[34]
+	mi := &file_althing_v1_messaging_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2557,7 +2729,7 @@ func (x *SettleResponse) String() string {
 func (*SettleResponse) ProtoMessage() {}
 
 func (x *SettleResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_messaging_proto_msgTypes[34]
+	mi := &file_althing_v1_messaging_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2570,7 +2742,7 @@ func (x *SettleResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SettleResponse.ProtoReflect.Descriptor instead.
 func (*SettleResponse) Descriptor() ([]byte, []int) {
-	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{34}
+	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *SettleResponse) GetRevision() int64 {
@@ -2599,7 +2771,7 @@ type ExtendRequest struct {
 
 func (x *ExtendRequest) Reset() {
 	*x = ExtendRequest{}
-	mi := &file_althing_v1_messaging_proto_msgTypes[35]
+	mi := &file_althing_v1_messaging_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2611,7 +2783,7 @@ func (x *ExtendRequest) String() string {
 func (*ExtendRequest) ProtoMessage() {}
 
 func (x *ExtendRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_messaging_proto_msgTypes[35]
+	mi := &file_althing_v1_messaging_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2624,7 +2796,7 @@ func (x *ExtendRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExtendRequest.ProtoReflect.Descriptor instead.
 func (*ExtendRequest) Descriptor() ([]byte, []int) {
-	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{35}
+	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *ExtendRequest) GetTopic() string {
@@ -2665,7 +2837,7 @@ type ExtendResponse struct {
 
 func (x *ExtendResponse) Reset() {
 	*x = ExtendResponse{}
-	mi := &file_althing_v1_messaging_proto_msgTypes[36]
+	mi := &file_althing_v1_messaging_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2677,7 +2849,7 @@ func (x *ExtendResponse) String() string {
 func (*ExtendResponse) ProtoMessage() {}
 
 func (x *ExtendResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_messaging_proto_msgTypes[36]
+	mi := &file_althing_v1_messaging_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2690,7 +2862,7 @@ func (x *ExtendResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExtendResponse.ProtoReflect.Descriptor instead.
 func (*ExtendResponse) Descriptor() ([]byte, []int) {
-	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{36}
+	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *ExtendResponse) GetHandle() string {
@@ -2722,7 +2894,7 @@ type FetchRequest struct {
 
 func (x *FetchRequest) Reset() {
 	*x = FetchRequest{}
-	mi := &file_althing_v1_messaging_proto_msgTypes[37]
+	mi := &file_althing_v1_messaging_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2734,7 +2906,7 @@ func (x *FetchRequest) String() string {
 func (*FetchRequest) ProtoMessage() {}
 
 func (x *FetchRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_messaging_proto_msgTypes[37]
+	mi := &file_althing_v1_messaging_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2747,7 +2919,7 @@ func (x *FetchRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FetchRequest.ProtoReflect.Descriptor instead.
 func (*FetchRequest) Descriptor() ([]byte, []int) {
-	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{37}
+	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *FetchRequest) GetTopic() string {
@@ -2809,7 +2981,7 @@ type FetchResponse struct {
 
 func (x *FetchResponse) Reset() {
 	*x = FetchResponse{}
-	mi := &file_althing_v1_messaging_proto_msgTypes[38]
+	mi := &file_althing_v1_messaging_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2821,7 +2993,7 @@ func (x *FetchResponse) String() string {
 func (*FetchResponse) ProtoMessage() {}
 
 func (x *FetchResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_messaging_proto_msgTypes[38]
+	mi := &file_althing_v1_messaging_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2834,7 +3006,7 @@ func (x *FetchResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FetchResponse.ProtoReflect.Descriptor instead.
 func (*FetchResponse) Descriptor() ([]byte, []int) {
-	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{38}
+	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *FetchResponse) GetMessages() []*ReceivedMessage {
@@ -2864,7 +3036,7 @@ type FindMessagesRequest struct {
 
 func (x *FindMessagesRequest) Reset() {
 	*x = FindMessagesRequest{}
-	mi := &file_althing_v1_messaging_proto_msgTypes[39]
+	mi := &file_althing_v1_messaging_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2876,7 +3048,7 @@ func (x *FindMessagesRequest) String() string {
 func (*FindMessagesRequest) ProtoMessage() {}
 
 func (x *FindMessagesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_messaging_proto_msgTypes[39]
+	mi := &file_althing_v1_messaging_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2889,7 +3061,7 @@ func (x *FindMessagesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FindMessagesRequest.ProtoReflect.Descriptor instead.
 func (*FindMessagesRequest) Descriptor() ([]byte, []int) {
-	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{39}
+	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *FindMessagesRequest) GetTopic() string {
@@ -2937,7 +3109,7 @@ type FindMessagesResponse struct {
 
 func (x *FindMessagesResponse) Reset() {
 	*x = FindMessagesResponse{}
-	mi := &file_althing_v1_messaging_proto_msgTypes[40]
+	mi := &file_althing_v1_messaging_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2949,7 +3121,7 @@ func (x *FindMessagesResponse) String() string {
 func (*FindMessagesResponse) ProtoMessage() {}
 
 func (x *FindMessagesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_messaging_proto_msgTypes[40]
+	mi := &file_althing_v1_messaging_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2962,7 +3134,7 @@ func (x *FindMessagesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FindMessagesResponse.ProtoReflect.Descriptor instead.
 func (*FindMessagesResponse) Descriptor() ([]byte, []int) {
-	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{40}
+	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *FindMessagesResponse) GetMessages() []*ReceivedMessage {
@@ -2991,7 +3163,7 @@ type SeekRequest struct {
 
 func (x *SeekRequest) Reset() {
 	*x = SeekRequest{}
-	mi := &file_althing_v1_messaging_proto_msgTypes[41]
+	mi := &file_althing_v1_messaging_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3003,7 +3175,7 @@ func (x *SeekRequest) String() string {
 func (*SeekRequest) ProtoMessage() {}
 
 func (x *SeekRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_messaging_proto_msgTypes[41]
+	mi := &file_althing_v1_messaging_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3016,7 +3188,7 @@ func (x *SeekRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SeekRequest.ProtoReflect.Descriptor instead.
 func (*SeekRequest) Descriptor() ([]byte, []int) {
-	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{41}
+	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *SeekRequest) GetTopic() string {
@@ -3059,7 +3231,7 @@ type ReplayDeadLettersRequest struct {
 
 func (x *ReplayDeadLettersRequest) Reset() {
 	*x = ReplayDeadLettersRequest{}
-	mi := &file_althing_v1_messaging_proto_msgTypes[42]
+	mi := &file_althing_v1_messaging_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3071,7 +3243,7 @@ func (x *ReplayDeadLettersRequest) String() string {
 func (*ReplayDeadLettersRequest) ProtoMessage() {}
 
 func (x *ReplayDeadLettersRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_messaging_proto_msgTypes[42]
+	mi := &file_althing_v1_messaging_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3084,7 +3256,7 @@ func (x *ReplayDeadLettersRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplayDeadLettersRequest.ProtoReflect.Descriptor instead.
 func (*ReplayDeadLettersRequest) Descriptor() ([]byte, []int) {
-	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{42}
+	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *ReplayDeadLettersRequest) GetTopic() string {
@@ -3125,7 +3297,7 @@ type ReplayDeadLettersResponse struct {
 
 func (x *ReplayDeadLettersResponse) Reset() {
 	*x = ReplayDeadLettersResponse{}
-	mi := &file_althing_v1_messaging_proto_msgTypes[43]
+	mi := &file_althing_v1_messaging_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3137,7 +3309,7 @@ func (x *ReplayDeadLettersResponse) String() string {
 func (*ReplayDeadLettersResponse) ProtoMessage() {}
 
 func (x *ReplayDeadLettersResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_messaging_proto_msgTypes[43]
+	mi := &file_althing_v1_messaging_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3150,7 +3322,7 @@ func (x *ReplayDeadLettersResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplayDeadLettersResponse.ProtoReflect.Descriptor instead.
 func (*ReplayDeadLettersResponse) Descriptor() ([]byte, []int) {
-	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{43}
+	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *ReplayDeadLettersResponse) GetCount() int32 {
@@ -3178,7 +3350,7 @@ type ReplaySelectedRequest struct {
 
 func (x *ReplaySelectedRequest) Reset() {
 	*x = ReplaySelectedRequest{}
-	mi := &file_althing_v1_messaging_proto_msgTypes[44]
+	mi := &file_althing_v1_messaging_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3190,7 +3362,7 @@ func (x *ReplaySelectedRequest) String() string {
 func (*ReplaySelectedRequest) ProtoMessage() {}
 
 func (x *ReplaySelectedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_messaging_proto_msgTypes[44]
+	mi := &file_althing_v1_messaging_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3203,7 +3375,7 @@ func (x *ReplaySelectedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplaySelectedRequest.ProtoReflect.Descriptor instead.
 func (*ReplaySelectedRequest) Descriptor() ([]byte, []int) {
-	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{44}
+	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *ReplaySelectedRequest) GetTopic() string {
@@ -3238,7 +3410,7 @@ type DiscardDeadLettersRequest struct {
 
 func (x *DiscardDeadLettersRequest) Reset() {
 	*x = DiscardDeadLettersRequest{}
-	mi := &file_althing_v1_messaging_proto_msgTypes[45]
+	mi := &file_althing_v1_messaging_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3250,7 +3422,7 @@ func (x *DiscardDeadLettersRequest) String() string {
 func (*DiscardDeadLettersRequest) ProtoMessage() {}
 
 func (x *DiscardDeadLettersRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_messaging_proto_msgTypes[45]
+	mi := &file_althing_v1_messaging_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3263,7 +3435,7 @@ func (x *DiscardDeadLettersRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DiscardDeadLettersRequest.ProtoReflect.Descriptor instead.
 func (*DiscardDeadLettersRequest) Descriptor() ([]byte, []int) {
-	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{45}
+	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *DiscardDeadLettersRequest) GetGroup() string {
@@ -3296,7 +3468,7 @@ type DeadLettersResponse struct {
 
 func (x *DeadLettersResponse) Reset() {
 	*x = DeadLettersResponse{}
-	mi := &file_althing_v1_messaging_proto_msgTypes[46]
+	mi := &file_althing_v1_messaging_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3308,7 +3480,7 @@ func (x *DeadLettersResponse) String() string {
 func (*DeadLettersResponse) ProtoMessage() {}
 
 func (x *DeadLettersResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_messaging_proto_msgTypes[46]
+	mi := &file_althing_v1_messaging_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3321,7 +3493,7 @@ func (x *DeadLettersResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeadLettersResponse.ProtoReflect.Descriptor instead.
 func (*DeadLettersResponse) Descriptor() ([]byte, []int) {
-	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{46}
+	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *DeadLettersResponse) GetCount() int32 {
@@ -3342,7 +3514,7 @@ type DeliveryFailure struct {
 
 func (x *DeliveryFailure) Reset() {
 	*x = DeliveryFailure{}
-	mi := &file_althing_v1_messaging_proto_msgTypes[47]
+	mi := &file_althing_v1_messaging_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3354,7 +3526,7 @@ func (x *DeliveryFailure) String() string {
 func (*DeliveryFailure) ProtoMessage() {}
 
 func (x *DeliveryFailure) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_messaging_proto_msgTypes[47]
+	mi := &file_althing_v1_messaging_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3367,7 +3539,7 @@ func (x *DeliveryFailure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeliveryFailure.ProtoReflect.Descriptor instead.
 func (*DeliveryFailure) Descriptor() ([]byte, []int) {
-	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{47}
+	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *DeliveryFailure) GetError() string {
@@ -3401,7 +3573,7 @@ type TraceMessageRequest struct {
 
 func (x *TraceMessageRequest) Reset() {
 	*x = TraceMessageRequest{}
-	mi := &file_althing_v1_messaging_proto_msgTypes[48]
+	mi := &file_althing_v1_messaging_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3413,7 +3585,7 @@ func (x *TraceMessageRequest) String() string {
 func (*TraceMessageRequest) ProtoMessage() {}
 
 func (x *TraceMessageRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_messaging_proto_msgTypes[48]
+	mi := &file_althing_v1_messaging_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3426,7 +3598,7 @@ func (x *TraceMessageRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TraceMessageRequest.ProtoReflect.Descriptor instead.
 func (*TraceMessageRequest) Descriptor() ([]byte, []int) {
-	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{48}
+	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *TraceMessageRequest) GetTopic() string {
@@ -3452,7 +3624,7 @@ type TraceMessageResponse struct {
 
 func (x *TraceMessageResponse) Reset() {
 	*x = TraceMessageResponse{}
-	mi := &file_althing_v1_messaging_proto_msgTypes[49]
+	mi := &file_althing_v1_messaging_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3464,7 +3636,7 @@ func (x *TraceMessageResponse) String() string {
 func (*TraceMessageResponse) ProtoMessage() {}
 
 func (x *TraceMessageResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_messaging_proto_msgTypes[49]
+	mi := &file_althing_v1_messaging_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3477,7 +3649,7 @@ func (x *TraceMessageResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TraceMessageResponse.ProtoReflect.Descriptor instead.
 func (*TraceMessageResponse) Descriptor() ([]byte, []int) {
-	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{49}
+	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *TraceMessageResponse) GetGroups() []*GroupProgress {
@@ -3498,7 +3670,7 @@ type GroupProgress struct {
 
 func (x *GroupProgress) Reset() {
 	*x = GroupProgress{}
-	mi := &file_althing_v1_messaging_proto_msgTypes[50]
+	mi := &file_althing_v1_messaging_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3510,7 +3682,7 @@ func (x *GroupProgress) String() string {
 func (*GroupProgress) ProtoMessage() {}
 
 func (x *GroupProgress) ProtoReflect() protoreflect.Message {
-	mi := &file_althing_v1_messaging_proto_msgTypes[50]
+	mi := &file_althing_v1_messaging_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3523,7 +3695,7 @@ func (x *GroupProgress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GroupProgress.ProtoReflect.Descriptor instead.
 func (*GroupProgress) Descriptor() ([]byte, []int) {
-	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{50}
+	return file_althing_v1_messaging_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *GroupProgress) GetGroup() string {
@@ -3655,10 +3827,22 @@ const file_althing_v1_messaging_proto_rawDesc = "" +
 	"\tpositions\x18\x02 \x03(\v2\x1b.althing.v1.MessagePositionR\tpositions\x12\x1c\n" +
 	"\tscheduled\x18\x03 \x01(\x03R\tscheduled\x12\x1a\n" +
 	"\brepeated\x18\x04 \x01(\bR\brepeated\x12*\n" +
-	"\x11deliver_at_millis\x18\x05 \x01(\x03R\x0fdeliverAtMillis\"b\n" +
-	"\x16CancelScheduledRequest\x12*\n" +
-	"\x11deliver_at_millis\x18\x01 \x01(\x03R\x0fdeliverAtMillis\x12\x1c\n" +
-	"\tscheduled\x18\x02 \x01(\x03R\tscheduled\"x\n" +
+	"\x11deliver_at_millis\x18\x05 \x01(\x03R\x0fdeliverAtMillis\"V\n" +
+	"\x14ListScheduledRequest\x12\x14\n" +
+	"\x05topic\x18\x01 \x01(\tR\x05topic\x12\x14\n" +
+	"\x05limit\x18\x02 \x01(\x05R\x05limit\x12\x12\n" +
+	"\x04page\x18\x03 \x01(\tR\x04page\"l\n" +
+	"\x15ListScheduledResponse\x126\n" +
+	"\bmessages\x18\x01 \x03(\v2\x1a.althing.v1.DelayedMessageR\bmessages\x12\x1b\n" +
+	"\tnext_page\x18\x02 \x01(\tR\bnextPage\"\x9f\x01\n" +
+	"\x0eDelayedMessage\x122\n" +
+	"\amessage\x18\x01 \x01(\v2\x18.althing.v1.TopicMessageR\amessage\x12\x1d\n" +
+	"\n" +
+	"due_millis\x18\x02 \x01(\x03R\tdueMillis\x12:\n" +
+	"\x06cancel\x18\x03 \x01(\v2\".althing.v1.CancelScheduledRequestR\x06cancel\"j\n" +
+	"\x16CancelScheduledRequest\x12.\n" +
+	"\x11deliver_at_millis\x18\x01 \x01(\x03B\x020\x01R\x0fdeliverAtMillis\x12 \n" +
+	"\tscheduled\x18\x02 \x01(\x03B\x020\x01R\tscheduled\"x\n" +
 	"\tKeyChange\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\fR\x05value\x12\x16\n" +
@@ -3842,7 +4026,7 @@ const file_althing_v1_messaging_proto_rawDesc = "" +
 	"\x10MESSAGE_FILTERED\x10\x04\x12\x15\n" +
 	"\x11MESSAGE_SENT_BACK\x10\x05\x12\x17\n" +
 	"\x13MESSAGE_DEAD_LETTER\x10\x06\x12\x15\n" +
-	"\x11MESSAGE_DISCARDED\x10\a2\xda\x12\n" +
+	"\x11MESSAGE_DISCARDED\x10\a2\xc5\x13\n" +
 	"\tMessaging\x12n\n" +
 	"\tSaveTopic\x12\x1c.althing.v1.SaveTopicRequest\x1a#.althing.v1.MessagingChangeResponse\"\x1e\xda\xc9\x19\x1a\b\x03\x12\x14topic-settings/TOPIC\x18\x01\x12r\n" +
 	"\vDeleteTopic\x12\x1e.althing.v1.DeleteTopicRequest\x1a#.althing.v1.MessagingChangeResponse\"\x1e\xda\xc9\x19\x1a\b\x03\x12\x14topic-settings/TOPIC\x18\x01\x12`\n" +
@@ -3852,7 +4036,8 @@ const file_althing_v1_messaging_proto_rawDesc = "" +
 	"\vDeleteGroup\x12\x1e.althing.v1.DeleteGroupRequest\x1a#.althing.v1.MessagingChangeResponse\"\x1e\xda\xc9\x19\x1a\b\x03\x12\x14consumer-group/GROUP\x18\x01\x12i\n" +
 	"\n" +
 	"ListGroups\x12\x1d.althing.v1.ListGroupsRequest\x1a\x1e.althing.v1.ListGroupsResponse\"\x1c\xda\xc9\x19\x18\b\x01\x12\x14consumer-group/GROUP\x12W\n" +
-	"\aPublish\x12\x1a.althing.v1.PublishRequest\x1a\x1b.althing.v1.PublishResponse\"\x13\xda\xc9\x19\x0f\b\x03\x12\vtopic/TOPIC\x12o\n" +
+	"\aPublish\x12\x1a.althing.v1.PublishRequest\x1a\x1b.althing.v1.PublishResponse\"\x13\xda\xc9\x19\x0f\b\x03\x12\vtopic/TOPIC\x12i\n" +
+	"\rListScheduled\x12 .althing.v1.ListScheduledRequest\x1a!.althing.v1.ListScheduledResponse\"\x13\xda\xc9\x19\x0f\b\x02\x12\vtopic/TOPIC\x12o\n" +
 	"\x0fCancelScheduled\x12\".althing.v1.CancelScheduledRequest\x1a#.althing.v1.MessagingChangeResponse\"\x13\xda\xc9\x19\x0f\b\x03\x12\vtopic/TOPIC\x12\x8a\x01\n" +
 	"\x06Commit\x12\x19.althing.v1.CommitRequest\x1a\x1a.althing.v1.CommitResponse\"I\xda\xc9\x19E\b\x03\x12Atopic/TOPIC, and the keys, locks, groups and sagas of the request\x12\x80\x01\n" +
 	"\aConsume\x12\x1a.althing.v1.ConsumeRequest\x1a\x1b.althing.v1.ConsumeResponse\"8\xda\xc9\x194\b\x04\x120topic/TOPIC (read), consumer-group/GROUP (write)(\x010\x01\x12u\n" +
@@ -3881,7 +4066,7 @@ func file_althing_v1_messaging_proto_rawDescGZIP() []byte {
 }
 
 var file_althing_v1_messaging_proto_enumTypes = make([]protoimpl.EnumInfo, 3)
-var file_althing_v1_messaging_proto_msgTypes = make([]protoimpl.MessageInfo, 52)
+var file_althing_v1_messaging_proto_msgTypes = make([]protoimpl.MessageInfo, 55)
 var file_althing_v1_messaging_proto_goTypes = []any{
 	(TopicType)(0),                    // 0: althing.v1.TopicType
 	(MessageState)(0),                 // 1: althing.v1.MessageState
@@ -3905,43 +4090,46 @@ var file_althing_v1_messaging_proto_goTypes = []any{
 	(*PublishRequest)(nil),            // 19: althing.v1.PublishRequest
 	(*MessagePosition)(nil),           // 20: althing.v1.MessagePosition
 	(*PublishResponse)(nil),           // 21: althing.v1.PublishResponse
-	(*CancelScheduledRequest)(nil),    // 22: althing.v1.CancelScheduledRequest
-	(*KeyChange)(nil),                 // 23: althing.v1.KeyChange
-	(*LockRelease)(nil),               // 24: althing.v1.LockRelease
-	(*KeyComparison)(nil),             // 25: althing.v1.KeyComparison
-	(*HeldResource)(nil),              // 26: althing.v1.HeldResource
-	(*Acknowledgement)(nil),           // 27: althing.v1.Acknowledgement
-	(*CommitRequest)(nil),             // 28: althing.v1.CommitRequest
-	(*CommitResponse)(nil),            // 29: althing.v1.CommitResponse
-	(*ReceivedMessage)(nil),           // 30: althing.v1.ReceivedMessage
-	(*ConsumeRequest)(nil),            // 31: althing.v1.ConsumeRequest
-	(*ConsumeResponse)(nil),           // 32: althing.v1.ConsumeResponse
-	(*TakeRequest)(nil),               // 33: althing.v1.TakeRequest
-	(*TakeResponse)(nil),              // 34: althing.v1.TakeResponse
-	(*Settlement)(nil),                // 35: althing.v1.Settlement
-	(*SettleRequest)(nil),             // 36: althing.v1.SettleRequest
-	(*SettleResponse)(nil),            // 37: althing.v1.SettleResponse
-	(*ExtendRequest)(nil),             // 38: althing.v1.ExtendRequest
-	(*ExtendResponse)(nil),            // 39: althing.v1.ExtendResponse
-	(*FetchRequest)(nil),              // 40: althing.v1.FetchRequest
-	(*FetchResponse)(nil),             // 41: althing.v1.FetchResponse
-	(*FindMessagesRequest)(nil),       // 42: althing.v1.FindMessagesRequest
-	(*FindMessagesResponse)(nil),      // 43: althing.v1.FindMessagesResponse
-	(*SeekRequest)(nil),               // 44: althing.v1.SeekRequest
-	(*ReplayDeadLettersRequest)(nil),  // 45: althing.v1.ReplayDeadLettersRequest
-	(*ReplayDeadLettersResponse)(nil), // 46: althing.v1.ReplayDeadLettersResponse
-	(*ReplaySelectedRequest)(nil),     // 47: althing.v1.ReplaySelectedRequest
-	(*DiscardDeadLettersRequest)(nil), // 48: althing.v1.DiscardDeadLettersRequest
-	(*DeadLettersResponse)(nil),       // 49: althing.v1.DeadLettersResponse
-	(*DeliveryFailure)(nil),           // 50: althing.v1.DeliveryFailure
-	(*TraceMessageRequest)(nil),       // 51: althing.v1.TraceMessageRequest
-	(*TraceMessageResponse)(nil),      // 52: althing.v1.TraceMessageResponse
-	(*GroupProgress)(nil),             // 53: althing.v1.GroupProgress
-	nil,                               // 54: althing.v1.TopicMessage.PropertiesEntry
-	(*Claimant)(nil),                  // 55: althing.v1.Claimant
-	(*Resource)(nil),                  // 56: althing.v1.Resource
-	(*ActorIncarnation)(nil),          // 57: althing.v1.ActorIncarnation
-	(*BeginTransactionRequest)(nil),   // 58: althing.v1.BeginTransactionRequest
+	(*ListScheduledRequest)(nil),      // 22: althing.v1.ListScheduledRequest
+	(*ListScheduledResponse)(nil),     // 23: althing.v1.ListScheduledResponse
+	(*DelayedMessage)(nil),            // 24: althing.v1.DelayedMessage
+	(*CancelScheduledRequest)(nil),    // 25: althing.v1.CancelScheduledRequest
+	(*KeyChange)(nil),                 // 26: althing.v1.KeyChange
+	(*LockRelease)(nil),               // 27: althing.v1.LockRelease
+	(*KeyComparison)(nil),             // 28: althing.v1.KeyComparison
+	(*HeldResource)(nil),              // 29: althing.v1.HeldResource
+	(*Acknowledgement)(nil),           // 30: althing.v1.Acknowledgement
+	(*CommitRequest)(nil),             // 31: althing.v1.CommitRequest
+	(*CommitResponse)(nil),            // 32: althing.v1.CommitResponse
+	(*ReceivedMessage)(nil),           // 33: althing.v1.ReceivedMessage
+	(*ConsumeRequest)(nil),            // 34: althing.v1.ConsumeRequest
+	(*ConsumeResponse)(nil),           // 35: althing.v1.ConsumeResponse
+	(*TakeRequest)(nil),               // 36: althing.v1.TakeRequest
+	(*TakeResponse)(nil),              // 37: althing.v1.TakeResponse
+	(*Settlement)(nil),                // 38: althing.v1.Settlement
+	(*SettleRequest)(nil),             // 39: althing.v1.SettleRequest
+	(*SettleResponse)(nil),            // 40: althing.v1.SettleResponse
+	(*ExtendRequest)(nil),             // 41: althing.v1.ExtendRequest
+	(*ExtendResponse)(nil),            // 42: althing.v1.ExtendResponse
+	(*FetchRequest)(nil),              // 43: althing.v1.FetchRequest
+	(*FetchResponse)(nil),             // 44: althing.v1.FetchResponse
+	(*FindMessagesRequest)(nil),       // 45: althing.v1.FindMessagesRequest
+	(*FindMessagesResponse)(nil),      // 46: althing.v1.FindMessagesResponse
+	(*SeekRequest)(nil),               // 47: althing.v1.SeekRequest
+	(*ReplayDeadLettersRequest)(nil),  // 48: althing.v1.ReplayDeadLettersRequest
+	(*ReplayDeadLettersResponse)(nil), // 49: althing.v1.ReplayDeadLettersResponse
+	(*ReplaySelectedRequest)(nil),     // 50: althing.v1.ReplaySelectedRequest
+	(*DiscardDeadLettersRequest)(nil), // 51: althing.v1.DiscardDeadLettersRequest
+	(*DeadLettersResponse)(nil),       // 52: althing.v1.DeadLettersResponse
+	(*DeliveryFailure)(nil),           // 53: althing.v1.DeliveryFailure
+	(*TraceMessageRequest)(nil),       // 54: althing.v1.TraceMessageRequest
+	(*TraceMessageResponse)(nil),      // 55: althing.v1.TraceMessageResponse
+	(*GroupProgress)(nil),             // 56: althing.v1.GroupProgress
+	nil,                               // 57: althing.v1.TopicMessage.PropertiesEntry
+	(*Claimant)(nil),                  // 58: althing.v1.Claimant
+	(*Resource)(nil),                  // 59: althing.v1.Resource
+	(*ActorIncarnation)(nil),          // 60: althing.v1.ActorIncarnation
+	(*BeginTransactionRequest)(nil),   // 61: althing.v1.BeginTransactionRequest
 }
 var file_althing_v1_messaging_proto_depIdxs = []int32{
 	0,  // 0: althing.v1.Topic.type:type_name -> althing.v1.TopicType
@@ -3954,80 +4142,85 @@ var file_althing_v1_messaging_proto_depIdxs = []int32{
 	4,  // 7: althing.v1.GroupDescription.group:type_name -> althing.v1.ConsumerGroup
 	12, // 8: althing.v1.GroupDescription.topics:type_name -> althing.v1.SubscriptionDescription
 	16, // 9: althing.v1.ListGroupsResponse.groups:type_name -> althing.v1.GroupDescription
-	54, // 10: althing.v1.TopicMessage.properties:type_name -> althing.v1.TopicMessage.PropertiesEntry
+	57, // 10: althing.v1.TopicMessage.properties:type_name -> althing.v1.TopicMessage.PropertiesEntry
 	18, // 11: althing.v1.PublishRequest.messages:type_name -> althing.v1.TopicMessage
 	20, // 12: althing.v1.PublishResponse.positions:type_name -> althing.v1.MessagePosition
-	55, // 13: althing.v1.LockRelease.claimant:type_name -> althing.v1.Claimant
-	55, // 14: althing.v1.HeldResource.claimant:type_name -> althing.v1.Claimant
-	56, // 15: althing.v1.HeldResource.resource:type_name -> althing.v1.Resource
-	19, // 16: althing.v1.CommitRequest.messages:type_name -> althing.v1.PublishRequest
-	23, // 17: althing.v1.CommitRequest.keys:type_name -> althing.v1.KeyChange
-	24, // 18: althing.v1.CommitRequest.lock:type_name -> althing.v1.LockRelease
-	57, // 19: althing.v1.CommitRequest.incarnation:type_name -> althing.v1.ActorIncarnation
-	25, // 20: althing.v1.CommitRequest.compare:type_name -> althing.v1.KeyComparison
-	27, // 21: althing.v1.CommitRequest.acknowledge:type_name -> althing.v1.Acknowledgement
-	26, // 22: althing.v1.CommitRequest.held:type_name -> althing.v1.HeldResource
-	58, // 23: althing.v1.CommitRequest.sagas:type_name -> althing.v1.BeginTransactionRequest
-	18, // 24: althing.v1.ReceivedMessage.message:type_name -> althing.v1.TopicMessage
-	20, // 25: althing.v1.ReceivedMessage.position:type_name -> althing.v1.MessagePosition
-	50, // 26: althing.v1.ReceivedMessage.failure:type_name -> althing.v1.DeliveryFailure
-	35, // 27: althing.v1.ConsumeRequest.settle:type_name -> althing.v1.Settlement
-	30, // 28: althing.v1.ConsumeResponse.messages:type_name -> althing.v1.ReceivedMessage
-	30, // 29: althing.v1.TakeResponse.messages:type_name -> althing.v1.ReceivedMessage
-	2,  // 30: althing.v1.Settlement.outcome:type_name -> althing.v1.Settlement.Outcome
-	35, // 31: althing.v1.SettleRequest.settle:type_name -> althing.v1.Settlement
-	30, // 32: althing.v1.FetchResponse.messages:type_name -> althing.v1.ReceivedMessage
-	30, // 33: althing.v1.FindMessagesResponse.messages:type_name -> althing.v1.ReceivedMessage
-	20, // 34: althing.v1.SeekRequest.offsets:type_name -> althing.v1.MessagePosition
-	20, // 35: althing.v1.TraceMessageRequest.position:type_name -> althing.v1.MessagePosition
-	53, // 36: althing.v1.TraceMessageResponse.groups:type_name -> althing.v1.GroupProgress
-	1,  // 37: althing.v1.GroupProgress.state:type_name -> althing.v1.MessageState
-	50, // 38: althing.v1.GroupProgress.failure:type_name -> althing.v1.DeliveryFailure
-	5,  // 39: althing.v1.Messaging.SaveTopic:input_type -> althing.v1.SaveTopicRequest
-	6,  // 40: althing.v1.Messaging.DeleteTopic:input_type -> althing.v1.DeleteTopicRequest
-	10, // 41: althing.v1.Messaging.ListTopics:input_type -> althing.v1.ListTopicsRequest
-	7,  // 42: althing.v1.Messaging.SaveGroup:input_type -> althing.v1.SaveGroupRequest
-	8,  // 43: althing.v1.Messaging.DeleteGroup:input_type -> althing.v1.DeleteGroupRequest
-	15, // 44: althing.v1.Messaging.ListGroups:input_type -> althing.v1.ListGroupsRequest
-	19, // 45: althing.v1.Messaging.Publish:input_type -> althing.v1.PublishRequest
-	22, // 46: althing.v1.Messaging.CancelScheduled:input_type -> althing.v1.CancelScheduledRequest
-	28, // 47: althing.v1.Messaging.Commit:input_type -> althing.v1.CommitRequest
-	31, // 48: althing.v1.Messaging.Consume:input_type -> althing.v1.ConsumeRequest
-	33, // 49: althing.v1.Messaging.Take:input_type -> althing.v1.TakeRequest
-	36, // 50: althing.v1.Messaging.Settle:input_type -> althing.v1.SettleRequest
-	38, // 51: althing.v1.Messaging.Extend:input_type -> althing.v1.ExtendRequest
-	40, // 52: althing.v1.Messaging.Fetch:input_type -> althing.v1.FetchRequest
-	42, // 53: althing.v1.Messaging.Find:input_type -> althing.v1.FindMessagesRequest
-	51, // 54: althing.v1.Messaging.Trace:input_type -> althing.v1.TraceMessageRequest
-	44, // 55: althing.v1.Messaging.Seek:input_type -> althing.v1.SeekRequest
-	45, // 56: althing.v1.Messaging.ReplayDeadLetters:input_type -> althing.v1.ReplayDeadLettersRequest
-	47, // 57: althing.v1.Messaging.ReplaySelected:input_type -> althing.v1.ReplaySelectedRequest
-	48, // 58: althing.v1.Messaging.DiscardDeadLetters:input_type -> althing.v1.DiscardDeadLettersRequest
-	9,  // 59: althing.v1.Messaging.SaveTopic:output_type -> althing.v1.MessagingChangeResponse
-	9,  // 60: althing.v1.Messaging.DeleteTopic:output_type -> althing.v1.MessagingChangeResponse
-	14, // 61: althing.v1.Messaging.ListTopics:output_type -> althing.v1.ListTopicsResponse
-	9,  // 62: althing.v1.Messaging.SaveGroup:output_type -> althing.v1.MessagingChangeResponse
-	9,  // 63: althing.v1.Messaging.DeleteGroup:output_type -> althing.v1.MessagingChangeResponse
-	17, // 64: althing.v1.Messaging.ListGroups:output_type -> althing.v1.ListGroupsResponse
-	21, // 65: althing.v1.Messaging.Publish:output_type -> althing.v1.PublishResponse
-	9,  // 66: althing.v1.Messaging.CancelScheduled:output_type -> althing.v1.MessagingChangeResponse
-	29, // 67: althing.v1.Messaging.Commit:output_type -> althing.v1.CommitResponse
-	32, // 68: althing.v1.Messaging.Consume:output_type -> althing.v1.ConsumeResponse
-	34, // 69: althing.v1.Messaging.Take:output_type -> althing.v1.TakeResponse
-	37, // 70: althing.v1.Messaging.Settle:output_type -> althing.v1.SettleResponse
-	39, // 71: althing.v1.Messaging.Extend:output_type -> althing.v1.ExtendResponse
-	41, // 72: althing.v1.Messaging.Fetch:output_type -> althing.v1.FetchResponse
-	43, // 73: althing.v1.Messaging.Find:output_type -> althing.v1.FindMessagesResponse
-	52, // 74: althing.v1.Messaging.Trace:output_type -> althing.v1.TraceMessageResponse
-	9,  // 75: althing.v1.Messaging.Seek:output_type -> althing.v1.MessagingChangeResponse
-	46, // 76: althing.v1.Messaging.ReplayDeadLetters:output_type -> althing.v1.ReplayDeadLettersResponse
-	49, // 77: althing.v1.Messaging.ReplaySelected:output_type -> althing.v1.DeadLettersResponse
-	49, // 78: althing.v1.Messaging.DiscardDeadLetters:output_type -> althing.v1.DeadLettersResponse
-	59, // [59:79] is the sub-list for method output_type
-	39, // [39:59] is the sub-list for method input_type
-	39, // [39:39] is the sub-list for extension type_name
-	39, // [39:39] is the sub-list for extension extendee
-	0,  // [0:39] is the sub-list for field type_name
+	24, // 13: althing.v1.ListScheduledResponse.messages:type_name -> althing.v1.DelayedMessage
+	18, // 14: althing.v1.DelayedMessage.message:type_name -> althing.v1.TopicMessage
+	25, // 15: althing.v1.DelayedMessage.cancel:type_name -> althing.v1.CancelScheduledRequest
+	58, // 16: althing.v1.LockRelease.claimant:type_name -> althing.v1.Claimant
+	58, // 17: althing.v1.HeldResource.claimant:type_name -> althing.v1.Claimant
+	59, // 18: althing.v1.HeldResource.resource:type_name -> althing.v1.Resource
+	19, // 19: althing.v1.CommitRequest.messages:type_name -> althing.v1.PublishRequest
+	26, // 20: althing.v1.CommitRequest.keys:type_name -> althing.v1.KeyChange
+	27, // 21: althing.v1.CommitRequest.lock:type_name -> althing.v1.LockRelease
+	60, // 22: althing.v1.CommitRequest.incarnation:type_name -> althing.v1.ActorIncarnation
+	28, // 23: althing.v1.CommitRequest.compare:type_name -> althing.v1.KeyComparison
+	30, // 24: althing.v1.CommitRequest.acknowledge:type_name -> althing.v1.Acknowledgement
+	29, // 25: althing.v1.CommitRequest.held:type_name -> althing.v1.HeldResource
+	61, // 26: althing.v1.CommitRequest.sagas:type_name -> althing.v1.BeginTransactionRequest
+	18, // 27: althing.v1.ReceivedMessage.message:type_name -> althing.v1.TopicMessage
+	20, // 28: althing.v1.ReceivedMessage.position:type_name -> althing.v1.MessagePosition
+	53, // 29: althing.v1.ReceivedMessage.failure:type_name -> althing.v1.DeliveryFailure
+	38, // 30: althing.v1.ConsumeRequest.settle:type_name -> althing.v1.Settlement
+	33, // 31: althing.v1.ConsumeResponse.messages:type_name -> althing.v1.ReceivedMessage
+	33, // 32: althing.v1.TakeResponse.messages:type_name -> althing.v1.ReceivedMessage
+	2,  // 33: althing.v1.Settlement.outcome:type_name -> althing.v1.Settlement.Outcome
+	38, // 34: althing.v1.SettleRequest.settle:type_name -> althing.v1.Settlement
+	33, // 35: althing.v1.FetchResponse.messages:type_name -> althing.v1.ReceivedMessage
+	33, // 36: althing.v1.FindMessagesResponse.messages:type_name -> althing.v1.ReceivedMessage
+	20, // 37: althing.v1.SeekRequest.offsets:type_name -> althing.v1.MessagePosition
+	20, // 38: althing.v1.TraceMessageRequest.position:type_name -> althing.v1.MessagePosition
+	56, // 39: althing.v1.TraceMessageResponse.groups:type_name -> althing.v1.GroupProgress
+	1,  // 40: althing.v1.GroupProgress.state:type_name -> althing.v1.MessageState
+	53, // 41: althing.v1.GroupProgress.failure:type_name -> althing.v1.DeliveryFailure
+	5,  // 42: althing.v1.Messaging.SaveTopic:input_type -> althing.v1.SaveTopicRequest
+	6,  // 43: althing.v1.Messaging.DeleteTopic:input_type -> althing.v1.DeleteTopicRequest
+	10, // 44: althing.v1.Messaging.ListTopics:input_type -> althing.v1.ListTopicsRequest
+	7,  // 45: althing.v1.Messaging.SaveGroup:input_type -> althing.v1.SaveGroupRequest
+	8,  // 46: althing.v1.Messaging.DeleteGroup:input_type -> althing.v1.DeleteGroupRequest
+	15, // 47: althing.v1.Messaging.ListGroups:input_type -> althing.v1.ListGroupsRequest
+	19, // 48: althing.v1.Messaging.Publish:input_type -> althing.v1.PublishRequest
+	22, // 49: althing.v1.Messaging.ListScheduled:input_type -> althing.v1.ListScheduledRequest
+	25, // 50: althing.v1.Messaging.CancelScheduled:input_type -> althing.v1.CancelScheduledRequest
+	31, // 51: althing.v1.Messaging.Commit:input_type -> althing.v1.CommitRequest
+	34, // 52: althing.v1.Messaging.Consume:input_type -> althing.v1.ConsumeRequest
+	36, // 53: althing.v1.Messaging.Take:input_type -> althing.v1.TakeRequest
+	39, // 54: althing.v1.Messaging.Settle:input_type -> althing.v1.SettleRequest
+	41, // 55: althing.v1.Messaging.Extend:input_type -> althing.v1.ExtendRequest
+	43, // 56: althing.v1.Messaging.Fetch:input_type -> althing.v1.FetchRequest
+	45, // 57: althing.v1.Messaging.Find:input_type -> althing.v1.FindMessagesRequest
+	54, // 58: althing.v1.Messaging.Trace:input_type -> althing.v1.TraceMessageRequest
+	47, // 59: althing.v1.Messaging.Seek:input_type -> althing.v1.SeekRequest
+	48, // 60: althing.v1.Messaging.ReplayDeadLetters:input_type -> althing.v1.ReplayDeadLettersRequest
+	50, // 61: althing.v1.Messaging.ReplaySelected:input_type -> althing.v1.ReplaySelectedRequest
+	51, // 62: althing.v1.Messaging.DiscardDeadLetters:input_type -> althing.v1.DiscardDeadLettersRequest
+	9,  // 63: althing.v1.Messaging.SaveTopic:output_type -> althing.v1.MessagingChangeResponse
+	9,  // 64: althing.v1.Messaging.DeleteTopic:output_type -> althing.v1.MessagingChangeResponse
+	14, // 65: althing.v1.Messaging.ListTopics:output_type -> althing.v1.ListTopicsResponse
+	9,  // 66: althing.v1.Messaging.SaveGroup:output_type -> althing.v1.MessagingChangeResponse
+	9,  // 67: althing.v1.Messaging.DeleteGroup:output_type -> althing.v1.MessagingChangeResponse
+	17, // 68: althing.v1.Messaging.ListGroups:output_type -> althing.v1.ListGroupsResponse
+	21, // 69: althing.v1.Messaging.Publish:output_type -> althing.v1.PublishResponse
+	23, // 70: althing.v1.Messaging.ListScheduled:output_type -> althing.v1.ListScheduledResponse
+	9,  // 71: althing.v1.Messaging.CancelScheduled:output_type -> althing.v1.MessagingChangeResponse
+	32, // 72: althing.v1.Messaging.Commit:output_type -> althing.v1.CommitResponse
+	35, // 73: althing.v1.Messaging.Consume:output_type -> althing.v1.ConsumeResponse
+	37, // 74: althing.v1.Messaging.Take:output_type -> althing.v1.TakeResponse
+	40, // 75: althing.v1.Messaging.Settle:output_type -> althing.v1.SettleResponse
+	42, // 76: althing.v1.Messaging.Extend:output_type -> althing.v1.ExtendResponse
+	44, // 77: althing.v1.Messaging.Fetch:output_type -> althing.v1.FetchResponse
+	46, // 78: althing.v1.Messaging.Find:output_type -> althing.v1.FindMessagesResponse
+	55, // 79: althing.v1.Messaging.Trace:output_type -> althing.v1.TraceMessageResponse
+	9,  // 80: althing.v1.Messaging.Seek:output_type -> althing.v1.MessagingChangeResponse
+	49, // 81: althing.v1.Messaging.ReplayDeadLetters:output_type -> althing.v1.ReplayDeadLettersResponse
+	52, // 82: althing.v1.Messaging.ReplaySelected:output_type -> althing.v1.DeadLettersResponse
+	52, // 83: althing.v1.Messaging.DiscardDeadLetters:output_type -> althing.v1.DeadLettersResponse
+	63, // [63:84] is the sub-list for method output_type
+	42, // [42:63] is the sub-list for method input_type
+	42, // [42:42] is the sub-list for extension type_name
+	42, // [42:42] is the sub-list for extension extendee
+	0,  // [0:42] is the sub-list for field type_name
 }
 
 func init() { file_althing_v1_messaging_proto_init() }
@@ -4040,17 +4233,17 @@ func file_althing_v1_messaging_proto_init() {
 	file_althing_v1_tasks_proto_init()
 	file_althing_v1_transactions_proto_init()
 	file_althing_v1_messaging_proto_msgTypes[16].OneofWrappers = []any{}
-	file_althing_v1_messaging_proto_msgTypes[27].OneofWrappers = []any{}
-	file_althing_v1_messaging_proto_msgTypes[32].OneofWrappers = []any{}
-	file_althing_v1_messaging_proto_msgTypes[41].OneofWrappers = []any{}
-	file_althing_v1_messaging_proto_msgTypes[50].OneofWrappers = []any{}
+	file_althing_v1_messaging_proto_msgTypes[30].OneofWrappers = []any{}
+	file_althing_v1_messaging_proto_msgTypes[35].OneofWrappers = []any{}
+	file_althing_v1_messaging_proto_msgTypes[44].OneofWrappers = []any{}
+	file_althing_v1_messaging_proto_msgTypes[53].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_althing_v1_messaging_proto_rawDesc), len(file_althing_v1_messaging_proto_rawDesc)),
 			NumEnums:      3,
-			NumMessages:   52,
+			NumMessages:   55,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -25,6 +25,7 @@ const (
 	Messaging_DeleteGroup_FullMethodName        = "/althing.v1.Messaging/DeleteGroup"
 	Messaging_ListGroups_FullMethodName         = "/althing.v1.Messaging/ListGroups"
 	Messaging_Publish_FullMethodName            = "/althing.v1.Messaging/Publish"
+	Messaging_ListScheduled_FullMethodName      = "/althing.v1.Messaging/ListScheduled"
 	Messaging_CancelScheduled_FullMethodName    = "/althing.v1.Messaging/CancelScheduled"
 	Messaging_Commit_FullMethodName             = "/althing.v1.Messaging/Commit"
 	Messaging_Consume_FullMethodName            = "/althing.v1.Messaging/Consume"
@@ -51,6 +52,7 @@ type MessagingClient interface {
 	DeleteGroup(ctx context.Context, in *DeleteGroupRequest, opts ...grpc.CallOption) (*MessagingChangeResponse, error)
 	ListGroups(ctx context.Context, in *ListGroupsRequest, opts ...grpc.CallOption) (*ListGroupsResponse, error)
 	Publish(ctx context.Context, in *PublishRequest, opts ...grpc.CallOption) (*PublishResponse, error)
+	ListScheduled(ctx context.Context, in *ListScheduledRequest, opts ...grpc.CallOption) (*ListScheduledResponse, error)
 	CancelScheduled(ctx context.Context, in *CancelScheduledRequest, opts ...grpc.CallOption) (*MessagingChangeResponse, error)
 	Commit(ctx context.Context, in *CommitRequest, opts ...grpc.CallOption) (*CommitResponse, error)
 	Consume(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[ConsumeRequest, ConsumeResponse], error)
@@ -138,6 +140,16 @@ func (c *messagingClient) Publish(ctx context.Context, in *PublishRequest, opts 
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(PublishResponse)
 	err := c.cc.Invoke(ctx, Messaging_Publish_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *messagingClient) ListScheduled(ctx context.Context, in *ListScheduledRequest, opts ...grpc.CallOption) (*ListScheduledResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ListScheduledResponse)
+	err := c.cc.Invoke(ctx, Messaging_ListScheduled_FullMethodName, in, out, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -288,6 +300,7 @@ type MessagingServer interface {
 	DeleteGroup(context.Context, *DeleteGroupRequest) (*MessagingChangeResponse, error)
 	ListGroups(context.Context, *ListGroupsRequest) (*ListGroupsResponse, error)
 	Publish(context.Context, *PublishRequest) (*PublishResponse, error)
+	ListScheduled(context.Context, *ListScheduledRequest) (*ListScheduledResponse, error)
 	CancelScheduled(context.Context, *CancelScheduledRequest) (*MessagingChangeResponse, error)
 	Commit(context.Context, *CommitRequest) (*CommitResponse, error)
 	Consume(grpc.BidiStreamingServer[ConsumeRequest, ConsumeResponse]) error
@@ -331,6 +344,9 @@ func (UnimplementedMessagingServer) ListGroups(context.Context, *ListGroupsReque
 }
 func (UnimplementedMessagingServer) Publish(context.Context, *PublishRequest) (*PublishResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Publish not implemented")
+}
+func (UnimplementedMessagingServer) ListScheduled(context.Context, *ListScheduledRequest) (*ListScheduledResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method ListScheduled not implemented")
 }
 func (UnimplementedMessagingServer) CancelScheduled(context.Context, *CancelScheduledRequest) (*MessagingChangeResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method CancelScheduled not implemented")
@@ -514,6 +530,24 @@ func _Messaging_Publish_Handler(srv interface{}, ctx context.Context, dec func(i
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
 		return srv.(MessagingServer).Publish(ctx, req.(*PublishRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Messaging_ListScheduled_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ListScheduledRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(MessagingServer).ListScheduled(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Messaging_ListScheduled_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(MessagingServer).ListScheduled(ctx, req.(*ListScheduledRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }
@@ -775,6 +809,10 @@ var Messaging_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "Publish",
 			Handler:    _Messaging_Publish_Handler,
+		},
+		{
+			MethodName: "ListScheduled",
+			Handler:    _Messaging_ListScheduled_Handler,
 		},
 		{
 			MethodName: "CancelScheduled",

@@ -71,7 +71,7 @@ final class ClientRecord {
             ReportedName name = names.get(i);
             NameTable table = tableOf(name);
             long before = table.bytes;
-            UseCounter counter = table.counterOf(name.name(), nowMillis);
+            UseCounter counter = table.counterOf(name.name(), minute, nowMillis);
             counter.count(minute);
             counter.lastMillis = nowMillis;
             charge(table.bytes - before);
@@ -110,7 +110,7 @@ final class ClientRecord {
         NameTable table = tableOf(name);
         long before = table.bytes;
         UseCounter counter =
-                isSummary ? table.summaryOf(Bytes.EMPTY, nowMillis) : table.counterOf(name.name(), nowMillis);
+                isSummary ? table.summaryOf(Bytes.EMPTY, nowMillis) : table.counterOf(name.name(), minute, nowMillis);
         counter.count(minute);
         counter.open++;
         open++;

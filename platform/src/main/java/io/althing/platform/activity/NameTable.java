@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /// The names of one kind that one client uses in one way. The lock of its [ClientRecord] guards it.
@@ -24,6 +25,7 @@ final class NameTable {
     private static final int PARENTS_MAX = 8;
 
     private static final int SUMMARIES_MAX = 32;
+    private static final int ADMITTED_ONE_IN = 32;
 
     /// The memory of a table, and that of a counter with its entry and its name, without the text.
     static final int TABLE_BYTES = 320;
@@ -53,9 +55,18 @@ final class NameTable {
         return type == name.type() && isPrefix == name.isPrefix() && kind.equals(name.kind());
     }
 
-    UseCounter counterOf(Bytes name, long nowMillis) {
+    /// Returns the counter for a use of a name. That is its summary while the client floods the table
+    /// with names of one prefix, because replacing a counter for each request would be slow. Some of
+    /// these names still get a counter, so a hot name soon has its own.
+    UseCounter counterOf(Bytes name, int minute, long nowMillis) {
         UseCounter counter = names.get(name);
         if (counter == null) {
+            if (lastSummary != null
+                    && lastSummary.recent(minute) > NAMES_MAX
+                    && ReportedName.startsWith(name, lastSummary.name)
+                    && ThreadLocalRandom.current().nextInt(ADMITTED_ONE_IN) != 0) {
+                return lastSummary;
+            }
             shrinkTo(NAMES_MAX - 1);
             counter = new UseCounter(name, nowMillis);
             names.put(name, counter);

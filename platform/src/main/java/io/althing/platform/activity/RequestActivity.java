@@ -186,6 +186,13 @@ public final class RequestActivity {
         end("", false);
     }
 
+    /// Ends a request that only checks whether the member responds. Its names are no use, and its
+    /// refusal would be no error.
+    public synchronized void endAsProbe() {
+        names = List.of();
+        end();
+    }
+
     /// Ends this request with an error. Its names still count as used.
     ///
     /// @param error the protocol's code of the error, without names or other details

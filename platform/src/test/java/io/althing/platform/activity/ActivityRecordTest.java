@@ -129,6 +129,19 @@ class ActivityRecordTest {
     }
 
     @Test
+    void aNameThatBecomesHotInAFloodGetsItsOwnCounter() {
+        ClientActivity busy = connect("", "busy");
+        for (int i = 0; i < 30_000; i++) {
+            read(busy, KEY, i > 20_000 && i % 2 == 0 ? "sessions/hot" : "sessions/" + i);
+        }
+
+        // One in 32 requests admits the name. To miss a thousand of them has a probability of 10^-14.
+        assertThat(uses("busy")).anyMatch(use -> !use.isSummary() && use.requests() > 4_000);
+        assertThat(uses("busy").stream().mapToLong(ClientSnapshot.Use::requests).sum())
+                .isEqualTo(30_000);
+    }
+
+    @Test
     void aTeamThatFloodsItsShareLosesOnlyItsOwnRecordsAndSaysSo() {
         addTeam("bank");
         addTeam("shop");

@@ -112,7 +112,7 @@ class WhoUsesWhatTest {
                             "service billing follow now",
                             "service billing hold",
                             "topic paid write")
-                    .doesNotContain("althing-ctl");
+                    .doesNotContain("althing-ctl", "\\x00");
             assertThat(out(ctl, "load --limit 200").replaceAll(" +", " "))
                     .containsPattern("key flag 40 1 \u8ba2\u5355 orders \\(etcd, 127.0.0.1\\)")
                     .contains("althing-java");

@@ -185,7 +185,8 @@ public final class ClusterViews {
             return scope.run(() -> scans.submit(caller, request.getSerializedSize(), () -> {
                 var filter = new ViewFilter(member.store(), caller, rules);
                 var response = ActivitySpaceResponse.newBuilder();
-                sources.forEach(each -> response.addKinds(new SpaceView(member, filter, each, prefix).measure(limit)));
+                sources.forEach(each -> response.addKinds(
+                        new SpaceView(member, filter, each, prefix, SpaceView.ROWS_MAX).measure(limit)));
                 return response.build();
             }));
         });

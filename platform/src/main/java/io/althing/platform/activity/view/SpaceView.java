@@ -29,14 +29,14 @@ final class SpaceView {
             of = "rows of one table that the view of the space reads",
             per = Limit.Per.REQUEST,
             beyond = "it estimates from a sample, and says so")
-    private static final int ROWS_MAX = 200_000;
+    static final int ROWS_MAX = 200_000;
 
     @Limit(of = "prefixes of one kind in the view of the space", per = Limit.Per.REQUEST)
     private static final int PREFIXES_MAX = 500;
 
     private static final int USUAL_PREFIXES = 20;
 
-    private static final int SAMPLES = 20_000;
+    private static final int ROWS_PER_SAMPLE = 10;
     private static final int BATCH = 256;
 
     /// When there are this many sums, the smaller half is dropped.
@@ -57,11 +57,13 @@ final class SpaceView {
     private final ViewFilter filter;
     private final SpaceSource source;
     private final Bytes prefix;
+    private final int rowsMax;
     private final Map<Bytes, Sum> sums = new HashMap<>();
     private Sum total = new Sum(0, 0, true);
     private boolean isSampled;
 
-    SpaceView(Member member, ViewFilter filter, SpaceSource source, Bytes prefix) {
+    SpaceView(Member member, ViewFilter filter, SpaceSource source, Bytes prefix, int rowsMax) {
+        this.rowsMax = rowsMax;
         this.member = member;
         this.filter = filter;
         this.source = source;
@@ -113,7 +115,7 @@ final class SpaceView {
 
     private void measure(SpaceSource.Part part, KeyRange range, Bytes wanted, boolean hasNames) {
         int rows = read(keys -> keys.count(range));
-        if (rows <= ROWS_MAX) {
+        if (rows <= rowsMax) {
             // Each batch reads the latest state, because an older one can be compacted meanwhile.
             for (Bytes from = range.from(); from != null; ) {
                 var rest = new KeyRange(from, range.to());
@@ -126,12 +128,13 @@ final class SpaceView {
             return;
         }
         isSampled = true;
-        for (int i = 0; i < SAMPLES; i++) {
-            double position = (i + 0.5) / SAMPLES;
+        int samples = rowsMax / ROWS_PER_SAMPLE;
+        for (int i = 0; i < samples; i++) {
+            double position = (i + 0.5) / samples;
             read(keys -> keys.count(range) == 0
                             ? Optional.<NamedRow>empty()
                             : row(keys, keys.keyAt(range, (int) (position * keys.count(range))), part, wanted))
-                    .ifPresent(row -> add(row, (double) rows / SAMPLES, hasNames));
+                    .ifPresent(row -> add(row, (double) rows / samples, hasNames));
         }
     }
 

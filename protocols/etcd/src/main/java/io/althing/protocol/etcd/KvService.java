@@ -92,6 +92,7 @@ final class KvService extends KVGrpc.KVImplBase {
                 && request.getRangeEnd().isEmpty()
                 && request.getKey().equals(PROBE_KEY)) {
             UsageInterceptor.currentMeter().expectRefusal();
+            UsageInterceptor.currentActivity().endAsProbe();
         }
         UnaryResponses.checked(call, () -> {
             RangeQuery query = EtcdRequests.query(request);
