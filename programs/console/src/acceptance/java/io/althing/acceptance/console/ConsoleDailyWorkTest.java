@@ -201,6 +201,12 @@ class ConsoleDailyWorkTest {
         try (Page chinese = browser.page(
                 cluster.endpoint(0) + "/ui/",
                 fresh -> fresh.addInitScript("localStorage.setItem('althing.language', 'zh')"))) {
+            // On a busy machine, other warnings come first and fold this one away.
+            chinese.waitForCondition(() -> (Boolean) chinese.evaluate("""
+                    () => {
+                      document.querySelector('.attention > button[aria-expanded=false]')?.click();
+                      return document.querySelector('[data-check=members]') !== null;
+                    }"""));
             assertThat(chinese.locator("[data-check=members]")).containsText("集群：只有 1 个投票成员");
         }
     }

@@ -58,7 +58,7 @@ class ConsoleIncidentsTest {
         page.getByLabel("User").fill("root");
         page.getByLabel("Password").fill(PASSWORD);
         button(page, "Log in").click();
-        assertThat(page.locator("[data-check=members]")).isVisible();
+        assertThat(page.locator("[data-figure=passed]")).isVisible();
         // The browser reports the requests that were refused before the login.
         browser.errors.removeIf(error -> error.contains("status of 40"));
     }
@@ -95,7 +95,7 @@ class ConsoleIncidentsTest {
     /// Opens the overview, waits for its findings, and returns the last link of one check.
     private static Locator alert(String check) {
         show("overview");
-        assertThat(page.locator("[data-check=members]")).isVisible();
+        assertThat(page.locator("[data-figure=passed]")).isVisible();
         return page.locator("[data-check=" + check + "] a").last();
     }
 
