@@ -22,7 +22,8 @@ final class ComparedText {
     /// The responses to these requests are totals. Only their success and the teams' names in
     /// them count.
     private static final Pattern TOTALS = Pattern.compile("Maintenance/Status.*|INFO|TIME|ROLE|[a-z]{4}"
-            + "|\\S+ \\S*/(metrics|actuator/prometheus|vars|monitor|agent/host|ui/(cluster|protocols|attention))\\b.*");
+            + "|\\S+ \\S*/(metrics|actuator/prometheus|vars|monitor|agent/host"
+            + "|ui/(cluster|protocols|attention|history))\\b.*");
 
     /// These responses have revisions and times in binary. Their errors, lengths and words count.
     private static final Pattern BINARY =
