@@ -177,7 +177,8 @@ class ReleaseTest {
                 at(UnpackedImage.json(file("-image-linux-x86_64.cdx.json")), "components");
         List<String> hashes = new ArrayList<>();
         for (Path jar : filesIn(image.root().resolve("opt/althing/lib"))) {
-            if (!jar.getFileName().toString().startsWith("althing-")) {
+            // The folder NAME.native has only a file that was unpacked from the jar beside it.
+            if (!jar.getFileName().toString().matches("althing-.*|.*\\.native")) {
                 hashes.add(checksum(jar, "SHA-256"));
             }
         }
