@@ -12,7 +12,6 @@ import io.althing.embedded.EmbeddedCluster;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URL;
-import java.net.URLConnection;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Jedis;
 
@@ -64,7 +63,7 @@ class ContainersTest {
 
     private static String configuration(EmbeddedCluster cluster) throws IOException {
         String path = "/nacos/v1/cs/configs?dataId=shop.properties&group=DEFAULT_GROUP";
-        URLConnection request = new URL("http", cluster.host(), cluster.protocolPort(0, "nacos"), path).openConnection();
+        var request = new URL("http", cluster.host(), cluster.protocolPort(0, "nacos"), path).openConnection();
         request.setReadTimeout(60_000);
         try (InputStream text = request.getInputStream()) {
             return new String(text.readAllBytes(), UTF_8).strip();
