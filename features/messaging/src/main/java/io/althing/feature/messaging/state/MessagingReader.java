@@ -464,29 +464,6 @@ public final class MessagingReader {
                 && window.contains(sequence);
     }
 
-    /// Returns a page of the delayed messages of a topic. Those of an earlier topic with the same
-    /// name are left out, because they are never delivered.
-    public Page<MessagingTables.ScheduledKey, MessagingTables.ScheduledMessage> scheduled(
-            String topic, String token, int limit) {
-        long created = createRevision(requireTopic(topic).name());
-        return SCHEDULED
-                .all()
-                .afterToken(keys, token)
-                .page(
-                        keys,
-                        limit,
-                        row -> row.createRevision() >= created
-                                && row.value().topic().equals(topic));
-    }
-
-    /// Returns the date at which a delayed message is delivered.
-    public long dueDateOf(Row<MessagingTables.ScheduledKey, MessagingTables.ScheduledMessage> row) {
-        long dueMillis = row.key().dueMillis();
-        return Math.max(
-                row.value().notBeforeMillis(),
-                dueMillis < 0 ? keys.time().dateOf(dueMillis - MessagingTables.ScheduledKey.DELAYS) : dueMillis);
-    }
-
     /// Returns the number of delayed messages that are waiting for their delivery time.
     public int scheduled() {
         return SCHEDULED.all().count(keys);

@@ -4,6 +4,7 @@ import io.althing.feature.registry.state.RegistryModule;
 import io.althing.feature.registry.state.RegistryOperation;
 import io.althing.feature.registry.state.RegistryRequest;
 import io.althing.feature.registry.state.RegistryResponse;
+import io.althing.feature.registry.state.RegistryRestore;
 import io.althing.feature.registry.state.RegistryView;
 import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.feature.registry.state.model.Node;
@@ -48,8 +49,8 @@ final class RemovedInstance {
         try (ChangeScan scan = scope.store().scanChanges(RegistryModule.NUMBER)) {
             var removed = new RemovedInstance(scan);
             if (known == null) {
-                ChangeScan.Change ofNode = removed.lastDeletion(RegistryView.keyOfNode(id.node()));
-                Node node = RegistryView.nodeOf(removed.before(ofNode));
+                ChangeScan.Change ofNode = removed.lastDeletion(RegistryRestore.keyOfNode(id.node()));
+                Node node = RegistryRestore.nodeOf(removed.before(ofNode));
                 isShared = node.equals(Node.shared(id.node()));
                 if (!isShared) {
                     operations.add(new RegistryOperation.PutNode(node, 0));
@@ -82,14 +83,14 @@ final class RemovedInstance {
 
     /// Returns the operations that register the checks which a revision has removed.
     private List<RegistryOperation> checks(InstanceId id, long revision) {
-        KeyRange keys = RegistryView.keysOfChecks(id);
+        KeyRange keys = RegistryRestore.keysOfChecks(id);
         List<RegistryOperation> operations = new ArrayList<>();
         history.seek(Objects.requireNonNull(keys.to()), revision);
         while (history.next() instanceof ChangeScan.Change change
                 && change.revision() == revision
                 && change.key().compareTo(keys.from()) >= 0) {
             if (change.isDelete() && keys.contains(change.key())) {
-                operations.add(new RegistryOperation.PutCheck(RegistryView.checkOf(before(change)), 0));
+                operations.add(new RegistryOperation.PutCheck(RegistryRestore.checkOf(before(change)), 0));
             }
         }
         return operations.reversed();

@@ -2,17 +2,22 @@ package io.althing.feature.registry.state;
 
 import io.althing.feature.registry.state.model.Check;
 import io.althing.feature.registry.state.model.CheckKind;
+import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.feature.registry.state.model.Node;
 import io.althing.feature.registry.state.model.ServiceInstance;
 import io.althing.platform.state.Row;
 import io.althing.platform.state.Table;
 import io.althing.platform.state.TeamRestore;
+import io.althing.store.data.Bytes;
+import io.althing.store.data.KeyRange;
+import io.althing.store.data.KeyValue;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.Workspace;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Restores the nodes of a team and its permanent instances, with the registry's own operations.
+/// It also decodes the earlier rows from which one removed instance is restored.
 public final class RegistryRestore {
 
     public static final TeamRestore RULES = TeamRestore.of()
@@ -105,5 +110,24 @@ public final class RegistryRestore {
         if (current == null || !check.equals(current.value().asReported())) {
             execute(keys, new RegistryOperation.PutCheck(check, RegistryOperation.ANY));
         }
+    }
+
+    /// Returns the stored keys of the checks of an instance. An empty name stands for its node.
+    public static KeyRange keysOfChecks(InstanceId id) {
+        return RegistryTables.CHECKS.where(id.node(), id.name()).range();
+    }
+
+    /// Decodes a stored version of a check.
+    public static Check checkOf(KeyValue version) {
+        return RegistryTables.CHECKS.rowOf(version).value().asReported();
+    }
+
+    public static Bytes keyOfNode(String node) {
+        return RegistryTables.NODES.bytesOf(node);
+    }
+
+    /// Decodes a stored version of a node.
+    public static Node nodeOf(KeyValue version) {
+        return RegistryTables.NODES.rowOf(version).value();
     }
 }

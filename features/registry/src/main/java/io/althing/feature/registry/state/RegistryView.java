@@ -452,25 +452,6 @@ public record RegistryView(KeyspaceView keys) {
         return INSTANCES.where(service).range();
     }
 
-    /// Returns the stored keys of the checks of an instance. An empty name stands for its node.
-    public static KeyRange keysOfChecks(InstanceId id) {
-        return CHECKS.where(id.node(), id.name()).range();
-    }
-
-    /// Decodes a stored version of a check.
-    public static Check checkOf(KeyValue version) {
-        return CHECKS.rowOf(version).value().asReported();
-    }
-
-    public static Bytes keyOfNode(String node) {
-        return RegistryTables.NODES.bytesOf(node);
-    }
-
-    /// Decodes a stored version of a node.
-    public static Node nodeOf(KeyValue version) {
-        return RegistryTables.NODES.rowOf(version).value();
-    }
-
     /// Decodes a stored version of an instance.
     public static ServiceInstance instanceOf(KeyValue version) {
         return INSTANCES.rowOf(version).value();

@@ -39,7 +39,7 @@ public final class HeldRows implements LockSource {
     @Override
     public void list(LockReader reader, LockPage page) {
         page.scan(
-                TransactionReader.rowsOfLocks(page.prefix()),
+                TransactionsModule.rowsOfLocks(page.prefix()),
                 reader.scope().keys(TransactionsModule.NUMBER),
                 row -> page.addNamed(this, Bytes.utf8(row.key())));
     }

@@ -451,11 +451,6 @@ public final class TransactionReader {
                 STUCK_CALLS.all().count(keys));
     }
 
-    /// Returns the rows of the row locks whose names have a prefix. Most of these locks are free.
-    public static Slice<String, String> rowsOfLocks(String prefix) {
-        return LOCKS.startingWith(prefix);
-    }
-
     /// Returns the transaction that holds a row lock now, or null if the lock is free.
     public @Nullable Transaction lockOwner(String lock) {
         String id = LOCKS.get(keys, lock);

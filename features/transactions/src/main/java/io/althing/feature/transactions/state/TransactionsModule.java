@@ -3,6 +3,7 @@ package io.althing.feature.transactions.state;
 import io.althing.feature.transactions.state.model.BranchCall;
 import io.althing.feature.transactions.state.model.BranchSpec;
 import io.althing.feature.transactions.state.model.ScopedIds;
+import io.althing.platform.state.Slice;
 import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.RangePermission.Access;
@@ -207,5 +208,10 @@ public final class TransactionsModule extends TypedStateMachine<TransactionReque
     @Override
     protected void check(KeyspaceView keys) {
         new TransactionInvariants(keys).check();
+    }
+
+    /// Returns the rows of the row locks whose names have a prefix. Most of these locks are free.
+    public static Slice<String, String> rowsOfLocks(String prefix) {
+        return TransactionTables.LOCKS.startingWith(prefix);
     }
 }

@@ -1,5 +1,7 @@
 package io.althing.feature.messaging.service.nativeapi;
 
+import io.althing.api.v1.FindMessagesRequest;
+import io.althing.api.v1.FindMessagesResponse;
 import io.althing.api.v1.GroupDescription;
 import io.althing.api.v1.ListGroupsRequest;
 import io.althing.api.v1.ListGroupsResponse;
@@ -11,19 +13,22 @@ import io.althing.api.v1.QueueDescription;
 import io.althing.api.v1.SubscriptionDescription;
 import io.althing.api.v1.TopicDescription;
 import io.althing.feature.messaging.service.MessagingAccess;
+import io.althing.feature.messaging.state.MessageSearch;
 import io.althing.feature.messaging.state.MessagingReader;
 import io.althing.feature.messaging.state.model.ConsumerGroup;
+import io.althing.feature.messaging.state.model.MessageQuery;
 import io.althing.feature.messaging.state.model.MessagingNames;
 import io.althing.feature.messaging.state.model.MessagingRefusal;
 import io.althing.feature.messaging.state.model.QueueState;
 import io.althing.feature.messaging.state.model.Topic;
+import io.althing.platform.grpc.PageLimit;
 import io.althing.platform.read.ReadPermission;
 import io.althing.platform.state.Page;
 import io.althing.store.auth.Caller;
 import java.util.List;
 import java.util.Objects;
 
-/// Lists the topics and groups in one view of the state, and omits those that the caller may not
+/// Lists the topics, groups and messages in one view of the state, and omits those that the caller may not
 /// read.
 record MessagingListing(MessagingAccess access, MessagingReader reader, Caller caller) {
     private static final int LIMIT = 100;
@@ -85,14 +90,23 @@ record MessagingListing(MessagingAccess access, MessagingReader reader, Caller c
                 .build();
     }
 
+    static FindMessagesResponse found(MessagingReader reader, FindMessagesRequest request, MessageQuery query) {
+        var found = MessageSearch.find(reader, query, request.getPage(), PageLimit.of(request.getLimit()));
+        return FindMessagesResponse.newBuilder()
+                .addAllMessages(MessagingMessages.wire(reader, request.getTopic(), found.messages()))
+                .setNextPage(found.token())
+                .build();
+    }
+
     ListScheduledResponse scheduled(ListScheduledRequest request) {
-        var page = reader.scheduled(request.getTopic(), request.getPage(), limit(request.getLimit()));
+        var delayed = MessageSearch.delayed(reader, request.getTopic());
+        var page = delayed.page(request.getPage(), limit(request.getLimit()));
         var response = ListScheduledResponse.newBuilder().setNextPage(page.token());
         long bytes = 0;
         for (var row : page.rows()) {
             response.addMessagesBuilder()
                     .setMessage(MessagingMessages.wire(row.value().message()))
-                    .setDueMillis(reader.dueDateOf(row))
+                    .setDueMillis(delayed.dueDateOf(row))
                     .getCancelBuilder()
                     .setDeliverAtMillis(row.key().dueMillis())
                     .setScheduled(row.key().number());

@@ -42,7 +42,6 @@ import io.althing.api.v1.TakeResponse;
 import io.althing.api.v1.TraceMessageRequest;
 import io.althing.api.v1.TraceMessageResponse;
 import io.althing.feature.messaging.service.MessagingAccess;
-import io.althing.feature.messaging.state.MessageSearch;
 import io.althing.feature.messaging.state.MessagingOperation;
 import io.althing.feature.messaging.state.MessagingOperation.Take;
 import io.althing.feature.messaging.state.MessagingRequest;
@@ -58,7 +57,6 @@ import io.althing.node.metrics.WaitingCallMetrics;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.error.RequestErrors;
-import io.althing.platform.grpc.PageLimit;
 import io.althing.platform.grpc.RequiredField;
 import io.althing.platform.metrics.MetricsSource;
 import io.althing.platform.metrics.PrometheusText;
@@ -315,13 +313,10 @@ public final class MessagingService extends MessagingGrpc.MessagingImplBase impl
     public void find(FindMessagesRequest request, StreamObserver<FindMessagesResponse> call) {
         respondToCaller(call, caller -> {
             var query = MessagingMessages.query(request);
-            return access.read(caller, MessagingAccess.toRead(request.getTopic()), reader -> {
-                var found = MessageSearch.find(reader, query, request.getPage(), PageLimit.of(request.getLimit()));
-                return FindMessagesResponse.newBuilder()
-                        .addAllMessages(MessagingMessages.wire(reader, request.getTopic(), found.messages()))
-                        .setNextPage(found.token())
-                        .build();
-            });
+            return access.read(
+                    caller,
+                    MessagingAccess.toRead(request.getTopic()),
+                    reader -> MessagingListing.found(reader, request, query));
         });
     }
 
