@@ -88,6 +88,10 @@ final class ComparedText {
         String request = sent.request();
         String text = reply.text();
 
+        if (request.startsWith("POST /ui/history")) {
+            // Its names depend on when the member has sampled. They are a part of those of /ui/metrics.
+            return Boolean.toString(reply.isOk());
+        }
         if (isTotal(request)) {
             return reply.isOk() + " " + namesIn(text);
         }
