@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 /// Builds one member's part of the map of the applications, and combines the parts of all members.
 final class MapView {
     @Limit(
-            of = "uses that one member adds to the map of the applications",
+            of = "uses in each member's part of the map of the applications",
             per = Limit.Per.REQUEST,
             beyond = "the response says that it is truncated")
     private static final int USES_MAX = 4_000;
