@@ -108,6 +108,7 @@ class WhoUsesWhatTest {
                     .contains(
                             "config default/orders/default/default/app.properties read",
                             "key carts/… write",
+                            "key token:3f9a1c[...] read",
                             "lock nightly hold",
                             "service billing follow now",
                             "service billing hold",
@@ -155,6 +156,7 @@ class WhoUsesWhatTest {
         for (int i = 100; i < 130; i++) {
             orders.kv().put("carts/" + i, "x".repeat(100)).await();
         }
+        orders.kv().get("token:3f9a1c0e-77aa-4b1d-9c3e-5d2f8a6b0c41").await();
         orders.consulKeys().put("web/a", Bytes.of("1"), 0, -1).await();
         create(orders, "/app", 1);
         create(orders, "/app/big", 100_000);

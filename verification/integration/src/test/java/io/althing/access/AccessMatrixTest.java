@@ -273,7 +273,10 @@ class AccessMatrixTest {
             all.append(' ').append(new String(Base64.getDecoder().decode(whole), ISO_8859_1));
         });
         var found = new TreeSet<String>();
-        MARKER.matcher(all.toString().toLowerCase(Locale.ROOT)).results().forEach(match -> found.add(match.group()));
+        // The API has a field of this name.
+        MARKER.matcher(all.toString().replaceAll("isHidden\\b|is_hidden\\b", "").toLowerCase(Locale.ROOT))
+                .results()
+                .forEach(match -> found.add(match.group()));
         return found;
     }
 

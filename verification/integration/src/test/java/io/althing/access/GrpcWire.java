@@ -9,6 +9,7 @@ import com.google.protobuf.Empty;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
+import io.althing.client.transaction.Reply;
 import io.althing.platform.grpc.JsonRoute;
 import io.althing.platform.permission.DeclaredRoute;
 import io.althing.protocol.etcd.gateway.EtcdRoutes;
@@ -160,7 +161,9 @@ final class GrpcWire implements Wire, AutoCloseable {
     private static Reply reply(Message response) {
         try {
             String json = JsonFormat.printer().omittingInsignificantWhitespace().print(response);
-            boolean isRefused = REFUSAL.matcher(json).find();
+            // The view of the load lists the errors of other requests.
+            boolean isRefused = !response.getDescriptorForType().getName().equals("ActivityLoadResponse")
+                    && REFUSAL.matcher(json).find();
             return new Reply(!isRefused, json + response.getUnknownFields());
         } catch (InvalidProtocolBufferException e) {
             throw new AssertionError(e);

@@ -142,7 +142,7 @@ public final class TopCommand extends CtlCommand {
                             each.getPerSecond(),
                             writesPercent(each),
                             each.getName().getKind(),
-                            ViewText.name(each.getName()),
+                            ViewText.masked(each.getName()),
                             ViewText.client(each.getBusiest())));
             ViewText.gaps(hot.getCoverage()).forEach(out::println);
         }

@@ -65,7 +65,7 @@ public final class LoadCommand extends CtlCommand {
                 load.getNamesList(),
                 rows -> rows.column("PER SECOND", row -> ViewText.rate(row.getPerSecond()))
                         .column("KIND", row -> row.getName().getKind())
-                        .escaped("NAME", row -> ViewText.name(row.getName()))
+                        .escaped("NAME", row -> ViewText.masked(row.getName()))
                         .column("READS", NameLoad::getReads)
                         .column("WRITES", NameLoad::getWrites)
                         .escaped("BUSIEST CLIENT", row -> ViewText.client(row.getBusiest())));

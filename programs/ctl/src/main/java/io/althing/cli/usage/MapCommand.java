@@ -65,7 +65,7 @@ public final class MapCommand extends CtlCommand {
                 + distinct(mapped, ClientIdentity::getAddress) + ")"));
         listing(mapped.getUsesList())
                 .column("KIND", use -> use.getName().getKind())
-                .escaped("NAME", use -> ViewText.name(use.getName()))
+                .escaped("NAME", use -> ViewText.masked(use.getName()))
                 .column("USE", NameUse::getType)
                 .column("LAST", use -> ViewText.last(use, coverage))
                 .column("REQUESTS", NameUse::getRequests)

@@ -48,6 +48,10 @@ public final class SpaceCommand extends ClusterCommand {
                         row -> Math.round(100.0 * row.prefix.getBytes() / Math.max(row.kind.getBytes(), 1)) + " %")
                 .column("NAMES", row -> about(row.kind) + row.prefix.getCount())
                 .printOr("no keys were found" + (prefix.get().isEmpty() ? "" : " with this prefix"));
+        if (kind.get().isEmpty() && prefix.get().isEmpty()) {
+            commonOptions.printNote(
+                    "these are keys only, without configuration, messages and other data; `ctl topic list` shows the topics");
+        }
         for (KindSpace each : kinds) {
             if (each.getIsTruncated()) {
                 commonOptions.printNote(each.getKind() + ": only the largest prefixes are shown, of " + about(each)

@@ -14,6 +14,7 @@ import io.althing.api.v1.NameUse;
 import io.althing.cli.command.Argument;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CtlCommand;
+import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
 import io.althing.client.Althing;
 import io.althing.client.AlthingOptions;
@@ -79,6 +80,13 @@ public final class UseCommand extends CtlCommand {
             return name.get();
         }
         String[] parts = name.get().split("/", -1);
+        if (parts.length == 1) {
+            // Users of Nacos know a configuration by its dataId, and usually leave out the group.
+            String full = "default/DEFAULT_GROUP/default/default/" + name.get();
+            commonOptions.printNote(
+                    "this is " + EscapedText.line(full) + "; for another application or group, write APPLICATION/NAME");
+            return full;
+        }
         if (parts.length != 2 && parts.length != 5) {
             throw CommandFailure.misused("name a configuration as APPLICATION/NAME, or as"
                     + " ORGANISATION/APPLICATION/ENVIRONMENT/CLUSTER/NAME as `ctl config list` does");

@@ -1,5 +1,6 @@
 package io.althing.cli.usage;
 
+import com.google.protobuf.ByteString;
 import io.althing.api.v1.ActivityCoverage;
 import io.althing.api.v1.ClientIdentity;
 import io.althing.api.v1.NameUse;
@@ -11,17 +12,21 @@ import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.InstantFormat;
 import io.althing.cli.terminal.Json;
 import io.althing.client.kv.Bytes;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Formats the parts that the views of who uses what have in common.
 public final class ViewText {
+    private static final Pattern TOKEN = Pattern.compile("[A-Za-z0-9_+=-]{24,}");
+
     private ViewText() {}
 
     public static Bytes bytes(UsedName name) {
@@ -33,9 +38,29 @@ public final class ViewText {
         return EscapedText.cell(bytes(name)) + (name.getIsSummary() ? "…" : name.getIsPrefix() ? "*" : "");
     }
 
+    /// Works like [#name], but shortens the parts that look like tokens. People paste the lists of
+    /// other clients' names into tickets, and the name of a session's key can be its secret.
+    public static String masked(UsedName name) {
+        String text = new String(name.getName().toByteArray(), StandardCharsets.ISO_8859_1);
+        String masked = TOKEN.matcher(text)
+                .replaceAll(part -> isRandom(part.group()) ? part.group().substring(0, 6) + "[...]" : part.group());
+        boolean isKey = name.getKind().matches("(.*-)?key|znode|lock|counter|redis-channel");
+        return name(
+                isKey
+                        ? name.toBuilder()
+                                .setName(ByteString.copyFrom(masked, StandardCharsets.ISO_8859_1))
+                                .build()
+                        : name);
+    }
+
+    private static boolean isRandom(String text) {
+        return text.chars().filter(Character::isDigit).count() >= 3
+                && text.chars().anyMatch(Character::isLetter);
+    }
+
     /// Returns the kind and the name, or a dash if there is no name.
     static String kindAndName(UsedName name) {
-        return name.getKind().isEmpty() ? "-" : EscapedText.cell(name.getKind()) + " " + name(name);
+        return name.getKind().isEmpty() ? "-" : EscapedText.cell(name.getKind()) + " " + masked(name);
     }
 
     /// Describes a client in a few words, such as `orders (user shop-orders, redis, 10.0.0.7)`.
