@@ -88,11 +88,12 @@ public final class LockKeys {
             database.changed(key, value, "hdel");
             return;
         }
-        boolean isReadWrite = modeOf(database.keys(), key) != null;
+        String mode = modeOf(database.keys(), key);
         database.remove(key, value);
         database.notify('g', "del", key);
-        if (isReadWrite) {
-            database.publish(derivedName("redisson_rwlock", name, Bytes.EMPTY), WAKE_READERS);
+        if (mode != null) {
+            database.publish(
+                    derivedName("redisson_rwlock", name, Bytes.EMPTY), mode.equals("read") ? WAKE_ONE : WAKE_READERS);
         } else if (value.type() == RedisValue.Type.HASH) {
             // Without this message, a waiter would sleep until the lock was due to expire.
             var next = RedisTables.ITEMS.where(queueOf(key)).values(database.keys(), 1);
