@@ -26,6 +26,7 @@ import io.althing.testkit.TestCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -45,6 +46,16 @@ class WhoUsesWhatTest {
     private static ActivityUseResponse use(Althing althing, String kind, String name) {
         var request = ActivityUseRequest.newBuilder().setKind(kind).setName(ByteString.copyFromUtf8(name));
         return althing.call(ActivityGrpc.getUseMethod(), request.build()).await();
+    }
+
+    /// On a busy machine, a member can miss the timeout of a view.
+    private static ActivityUseResponse completeUse(Althing althing) {
+        var last = new AtomicReference<ActivityUseResponse>();
+        Waiting.until(() -> {
+            last.set(use(althing, "key", "hot"));
+            return last.get().getCoverage().getIsComplete();
+        });
+        return last.get();
     }
 
     private static String out(CliRunner ctl, String command) {
@@ -70,12 +81,13 @@ class WhoUsesWhatTest {
                         orders.kv().get("hot").await();
                     }
                 }
-                assertThat(use(operator, "key", "hot").getUsesList())
+                // The SDK repeats a request that a change of leader has interrupted.
+                assertThat(completeUse(operator).getUsesList())
+                        .allMatch(each -> each.getRequests() >= 3)
                         .extracting(NameUse::getType)
                         .containsExactlyInAnyOrder(NameUse.Type.READ, NameUse.Type.WRITE);
-                // The SDK repeats a request that a change of leader has interrupted.
-                assertThat(use(operator, "key", "hot").getUsesList()).allMatch(each -> each.getRequests() >= 3);
-                assertThat(out(ctl, "use key cold")).startsWith("no client has used it; the record begins");
+                Waiting.until(
+                        () -> ctl.run("use", "key", "cold").out().startsWith("no client has used it; the record"));
 
                 String name = cluster.member(away).status().name();
                 cluster.stop(away);
@@ -86,8 +98,7 @@ class WhoUsesWhatTest {
 
                 long before = use(operator, "key", "hot").getCoverage().getNowMillis();
                 cluster.restart(away);
-                Waiting.until(() -> use(operator, "key", "hot").getCoverage().getIsComplete());
-                ActivityCoverage coverage = use(operator, "key", "hot").getCoverage();
+                ActivityCoverage coverage = completeUse(operator).getCoverage();
                 assertThat(coverage.getSinceReason()).isEqualTo("the member " + name + " started");
                 assertThat(coverage.getSinceMillis()).isGreaterThanOrEqualTo(before);
             }

@@ -48,8 +48,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Gathers the views of who uses what from all members. It needs no leader, so the views also work
-/// while the cluster has lost its majority. Only the view of the space needs one. Thread-safe.
+/// Gathers the views of who uses what from all members. It asks them directly, so only the view of
+/// the space needs a leader. Thread-safe.
 ///
 /// Each member filters its part for the caller, so that a team's entries are never cut off in favour
 /// of entries that the team may not see.
@@ -69,6 +69,9 @@ public final class ClusterViews {
 
     @Limit(of = "name or filter in a request for a view", per = Limit.Per.REQUEST, unit = Limit.Unit.BYTES)
     private static final int QUERY_BYTES_MAX = 8 << 10;
+
+    /// A member waits longer for itself, because a view without any part is useless.
+    private static final Duration OWN_TIMEOUT = Duration.ofSeconds(10);
 
     /// This also bounds the connections to each other member.
     private static final int GATHERING_THREADS = 4;
@@ -305,7 +308,7 @@ public final class ClusterViews {
         try {
             return ready.thenCompose(_ -> parts.submit(
                             MemberViews.callerOf(query), query.getSerializedSize(), () -> own.answer(query)))
-                    .get(MEMBER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+                    .get(OWN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             return problem(RequestErrors.of(Objects.requireNonNullElse(e.getCause(), e)));
         } catch (TimeoutException _) {

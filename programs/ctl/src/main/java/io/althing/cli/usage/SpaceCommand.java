@@ -49,8 +49,7 @@ public final class SpaceCommand extends ClusterCommand {
                 .column("NAMES", row -> about(row.kind) + row.prefix.getCount())
                 .printOr("no keys were found" + (prefix.get().isEmpty() ? "" : " with this prefix"));
         if (kind.get().isEmpty() && prefix.get().isEmpty()) {
-            commonOptions.printNote(
-                    "these are keys only, without configuration, messages and other data; `ctl topic list` shows the topics");
+            commonOptions.printNote("these are only keys, without configuration, messages and other data");
         }
         for (KindSpace each : kinds) {
             if (each.getIsTruncated()) {
