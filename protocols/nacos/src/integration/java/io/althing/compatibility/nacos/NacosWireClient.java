@@ -141,6 +141,8 @@ final class NacosWireClient implements CallSequences.Client, StreamObserver<Payl
             pushed.put(
                     HttpResults.at(body, "/serviceInfo/groupName") + "@@" + HttpResults.at(body, "/serviceInfo/name"),
                     body);
+        } else if (push.type().equals("ConnectResetRequest")) {
+            pushed.put("reset", true);
         }
         send(
                 push.type().replace("Request", "Response"),

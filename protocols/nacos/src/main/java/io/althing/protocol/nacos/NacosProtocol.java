@@ -17,6 +17,7 @@ import io.althing.protocol.nacos.connection.RequestHandler;
 import io.althing.protocol.nacos.http.HttpApi;
 import io.althing.protocol.nacos.naming.Naming;
 import io.althing.protocol.nacos.naming.NamingRequests;
+import io.althing.store.StoreView;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,10 +31,12 @@ final class NacosProtocol implements Protocol {
     private final Connections connections;
     private final GrpcServices services;
     private final HttpApi http;
+    private final StoreView store;
 
     /// @param organisation the organisation whose configuration Nacos' clients use
     NacosProtocol(ProtocolContext context, String organisation) {
         InstantSource clock = context.member().majorityClock();
+        this.store = context.member().store();
         this.requestBytesMax = context.options().requestBytesMax();
         var configs = new NacosConfigs(new ConfigAccess(context), SentReleases.of(context), organisation);
         var authenticator = new NacosAuthenticator(context);
@@ -89,7 +92,11 @@ final class NacosProtocol implements Protocol {
 
     @Override
     public void drain() {
-        connections.moveClients();
+        // Without another member, the request to move only makes each client connect twice after the restart.
+        // Nacos' Java client can then lose a registration that it has repeated between the two connections.
+        if (store.membership().members().size() > 1) {
+            connections.moveClients();
+        }
     }
 
     @Override
