@@ -19,6 +19,8 @@ public record ReportedName(UseType type, NameKind kind, Bytes name, boolean isPr
             beyond = "it is cut, and counts as a prefix")
     public static final int BYTES_MAX = 512;
 
+    private static final int WORD_LENGTH_MIN = 4;
+
     private static final Comparator<ReportedName> ORDER = Comparator.comparing(ReportedName::name)
             .thenComparing(ReportedName::type)
             .thenComparing(each -> each.kind.label())
@@ -59,7 +61,8 @@ public record ReportedName(UseType type, NameKind kind, Bytes name, boolean isPr
         byte[] bytes = name.array();
         for (int i = 0; i < bytes.length; i++) {
             if (bytes[i] >= '0' && bytes[i] <= '9') {
-                return i;
+                // A few letters before a digit are usually the beginning of a random id.
+                return i < WORD_LENGTH_MIN ? 0 : i;
             }
             if (i > 0 && isSeparator(bytes[i])) {
                 return i + 1;

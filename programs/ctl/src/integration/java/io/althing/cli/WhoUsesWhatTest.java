@@ -20,6 +20,7 @@ import io.althing.client.config.ConfigName;
 import io.althing.client.discovery.InstanceOptions;
 import io.althing.client.error.AccessDeniedException;
 import io.althing.client.kv.Bytes;
+import io.althing.client.kv.Put;
 import io.althing.client.messaging.NewMessage;
 import io.althing.client.messaging.TopicSettings;
 import io.althing.testkit.TestCluster;
@@ -129,6 +130,12 @@ class WhoUsesWhatTest {
                     .containsPattern("key flag 40 1 \u8ba2\u5355 orders \\(etcd, 127.0.0.1\\)")
                     .contains("althing-java");
             assertThat(out(ctl, "use lock nightly")).contains("Its lock now:", "holds");
+            assertThat(out(ctl, "use lock recipe"))
+                    .containsPattern("hold +recipe ")
+                    .contains("Its lock now:");
+            assertThat(ctl.run("use", "redis-key", "flag").err()).contains("but the key of this name is used");
+            assertThat(ctl.run("use", "znode", "/app/").code()).isEqualTo(2);
+            assertThat(ctl.run("load", "--protocol", "redsi").err()).contains("must be one of");
             assertThat(out(ctl, "use config orders/app.properties")).containsPattern("read .* orders .* native");
             assertThat(out(ctl, "space --kind key -o json"))
                     .contains("{\"name\":\"carts/\",\"prefix\":true,\"bytes\":" + 30 * (9 + 100) + ",\"count\":30}")
@@ -168,6 +175,10 @@ class WhoUsesWhatTest {
             orders.kv().put("carts/" + i, "x".repeat(100)).await();
         }
         orders.kv().get("token:3f9a1c0e-77aa-4b1d-9c3e-5d2f8a6b0c41").await();
+        long lease = orders.leases().grant(Duration.ofHours(1)).await().id();
+        orders.kv()
+                .put(Put.of("recipe/" + Long.toHexString(lease), "").withLease(lease))
+                .await();
         orders.consulKeys().put("web/a", Bytes.of("1"), 0, -1).await();
         create(orders, "/app", 1);
         create(orders, "/app/big", 100_000);
@@ -232,7 +243,10 @@ class WhoUsesWhatTest {
                         .contains("shop/token-17")
                         .doesNotContain("bank", "ledger", "auditor");
             }
-            assertThat(out(shop, "space") + out(shop, "load --team bank")).doesNotContain("bank");
+            assertThat(out(shop, "space")).doesNotContain("bank");
+            assertThat(shop.run("load", "--team", "bank").err())
+                    .contains("there is no such team")
+                    .isEqualTo(root.run("load", "--team", "nosuch").err());
             assertThat(out(root, "load --team bank"))
                     .contains("PERMISSION_DENIED", "ledger (user bank-app")
                     .doesNotContain("orders");

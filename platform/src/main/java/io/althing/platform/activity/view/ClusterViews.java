@@ -18,6 +18,7 @@ import io.althing.node.Member;
 import io.althing.node.Member.MemberView;
 import io.althing.node.Outcome;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.ProtocolModules;
 import io.althing.platform.activity.ActivityRecord;
 import io.althing.platform.activity.NameKind;
 import io.althing.platform.concurrent.Background;
@@ -28,6 +29,8 @@ import io.althing.platform.scope.ScopedThreads;
 import io.althing.platform.scope.WorkScope;
 import io.althing.store.StoreView;
 import io.althing.store.auth.Caller;
+import io.althing.store.auth.Team;
+import io.althing.store.auth.TeamRules;
 import io.althing.store.command.CommandResult;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.Limit;
@@ -39,7 +42,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
@@ -90,6 +95,7 @@ public final class ClusterViews {
     private final ActivityRecord record;
     private final Map<String, NameRule> rules = new TreeMap<>();
     private final Map<String, SpaceSource> spaces = new TreeMap<>();
+    private final Set<String> protocols = new TreeSet<>();
     private final MemberViews own;
     private final ReadQueue gatherings;
     private final ReadQueue parts;
@@ -106,6 +112,7 @@ public final class ClusterViews {
             feature.rules().forEach(rule -> rules.put(rule.kind().label(), rule));
             feature.spaces().forEach(source -> spaces.put(source.kind().label(), source));
         }
+        ProtocolModules.installed().forEach(each -> protocols.add(each.name()));
         this.own = new MemberViews(member, record, rules);
         this.gatherings = context.newRequestQueue("views", GATHERING_THREADS, WAITING_MAX);
         this.parts = context.newRequestQueue("view-parts", 1, WAITING_MAX);
@@ -136,6 +143,8 @@ public final class ClusterViews {
 
     public CompletableFuture<ActivityLoadResponse> load(Caller caller, ActivityLoadRequest request) {
         int limit = LoadView.limitOf(request);
+        checkTeam(caller, request.getTeam());
+        checkProtocol(request.getProtocol());
         return gather(caller, MemberActivityQuery.newBuilder().setLoad(request), (all, coverage) -> {
             var loads = all.stream().map(MemberActivityPart::getLoad).toList();
             return LoadView.sum(loads, limit, coverage)
@@ -164,6 +173,7 @@ public final class ClusterViews {
     }
 
     public CompletableFuture<ActivityMapResponse> map(Caller caller, ActivityMapRequest request) {
+        checkTeam(caller, request.getTeam());
         var _ = ViewMessages.fromMillis(0, request.getPeriodMillis());
         return gather(
                 caller,
@@ -207,6 +217,24 @@ public final class ClusterViews {
             throw new IllegalArgumentException("the kind must be one of " + String.join(", ", byKind.keySet()));
         }
         return found;
+    }
+
+    /// A mistyped filter must not look like an idle team. A foreign team gets the same refusal.
+    private void checkTeam(Caller caller, String team) {
+        TeamRules teams = member.store().auth().teams();
+        List<Team> visible = teams.isUnrestricted(caller)
+                ? teams.all()
+                : teams.ofUser(Objects.requireNonNullElse(caller.user(), ""));
+        if (!team.isEmpty() && !visible.contains(new Team(team))) {
+            throw new IllegalArgumentException(
+                    "there is no such team, or it is not yours: `ctl team list` shows the teams");
+        }
+    }
+
+    private void checkProtocol(String protocol) {
+        if (!protocol.isEmpty() && !protocols.contains(protocol)) {
+            throw new IllegalArgumentException("the protocol must be one of " + String.join(", ", protocols));
+        }
     }
 
     private static void checkSize(MessageLite request) {

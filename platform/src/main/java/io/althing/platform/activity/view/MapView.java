@@ -126,9 +126,9 @@ final class MapView {
             Map<Bytes, List<NameUse>> byPrefix = new TreeMap<>();
             for (NameUse use : ofOneKind) {
                 Bytes name = ByteStrings.toBytes(use.getName().getName());
-                byPrefix.computeIfAbsent(
-                                Bytes.wrap(Arrays.copyOf(name.array(), length.applyAsInt(name))),
-                                _ -> new ArrayList<>())
+                // A prefix is its own parent, so that a summary joins the names that it has not absorbed.
+                int kept = step == 0 && use.getName().getIsPrefix() ? name.length() : length.applyAsInt(name);
+                byPrefix.computeIfAbsent(Bytes.wrap(Arrays.copyOf(name.array(), kept)), _ -> new ArrayList<>())
                         .add(use);
             }
             uses = byPrefix.entrySet().stream()

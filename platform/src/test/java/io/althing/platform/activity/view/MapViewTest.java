@@ -56,6 +56,16 @@ class MapViewTest {
     }
 
     @Test
+    void aSummaryJoinsTheNamesOfItsPrefix() {
+        NameUse.Builder summary =
+                use("orders", "", "", "key", "sess:").toBuilder().setRequests(500);
+        summary.getNameBuilder().setIsPrefix(true).setIsSummary(true);
+        Stream<NameUse> names = IntStream.range(0, 20).mapToObj(i -> use("orders", "", "", "key", "sess:" + i));
+
+        assertThat(map(Stream.concat(names, Stream.of(summary.build())))).containsExactly("orders: sess:=520");
+    }
+
+    @Test
     void manyKeysAreSummedUpByTheLongestPrefixesThatFit() {
         Stream<String> names = Stream.concat(
                 Stream.of("settings/size"), IntStream.range(0, 40).mapToObj(i -> "users/" + i / 2 + "/field" + i));

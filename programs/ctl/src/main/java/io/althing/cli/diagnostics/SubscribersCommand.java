@@ -38,7 +38,7 @@ public final class SubscribersCommand extends CtlCommand {
         listing(rows)
                 .json(row -> Json.from(row.subscriber()).with("member", row.member()))
                 .fields("service", "client", "user", "since", "member")
-                .printOr("there are no subscribers");
+                .printOr(isWell ? "there are no subscribers" : "no subscribers are known");
         if (unlisted > 0) {
             commonOptions.printNote(unlisted + " more subscribers are not listed");
         }

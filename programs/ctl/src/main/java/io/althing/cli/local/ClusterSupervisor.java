@@ -293,8 +293,10 @@ public final class ClusterSupervisor {
         } catch (IOException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         }
-        AlthingOptions options =
-                AlthingOptions.defaults().timeout(ATTEMPT_LIMIT).refusedTimeout(POLL_INTERVAL);
+        AlthingOptions options = AlthingOptions.defaults()
+                .application("althing-ctl")
+                .timeout(ATTEMPT_LIMIT)
+                .refusedTimeout(POLL_INTERVAL);
         try (Althing althing =
                 Althing.connect(List.of(member.endpoint()), options.shortLived().lazily())) {
             // A standby serves only stale reads, and those only once it has its copy.

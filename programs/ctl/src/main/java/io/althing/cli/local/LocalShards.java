@@ -37,8 +37,9 @@ final class LocalShards {
 
     static void createMap(ClusterFolder folder) throws IOException {
         List<List<LocalMember>> clusters = folder.clusters();
-        try (Althing althing =
-                Althing.connect(folder.endpoints(), AlthingOptions.defaults().shortLived())) {
+        try (Althing althing = Althing.connect(
+                folder.endpoints(),
+                AlthingOptions.defaults().application("althing-ctl").shortLived())) {
             ShardAdmin admin = althing.shards().admin();
             for (int i = 0; i < clusters.size(); i++) {
                 admin.addCluster(

@@ -42,6 +42,8 @@ public final class LoadCommand extends CtlCommand {
         } else {
             printRates(load);
             printProblems(load);
+            ViewText.explainSummaries(
+                    commonOptions, load.getNamesList().stream().map(NameLoad::getName));
             commonOptions.printNote("totals and errors: " + ViewText.reach(load.getCoverage()));
             if (load.getCoverage().getIsTruncated()) {
                 commonOptions.printNote("a list has more entries; --limit shows up to 200");

@@ -45,8 +45,16 @@ public final class MapCommand extends CtlCommand {
         }
         map.getApplicationsList().forEach(each -> print(each, coverage));
         if (map.getApplicationsCount() == 0) {
-            commonOptions.print(coverage.getIsComplete() ? "no application was active" : "no application is known");
+            String none = application.get().isEmpty()
+                    ? "no application"
+                    : "no application named " + EscapedText.line(application.get());
+            commonOptions.print(none + (coverage.getIsComplete() ? " was active" : " is known"));
         }
+        ViewText.explainSummaries(
+                commonOptions,
+                map.getApplicationsList().stream()
+                        .flatMap(each -> each.getUsesList().stream())
+                        .map(NameUse::getName));
         commonOptions.printNote(ViewText.reach(coverage));
         if (coverage.getIsTruncated()) {
             commonOptions.printNote("incomplete: the map is too large; name an application, or use --team or --since");

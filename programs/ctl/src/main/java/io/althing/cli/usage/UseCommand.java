@@ -18,22 +18,28 @@ import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
 import io.althing.client.Althing;
 import io.althing.client.AlthingOptions;
+import io.althing.client.error.AccessDeniedException;
 import io.althing.client.error.AlthingException;
 import io.althing.client.kv.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Shows who reads, writes, follows or holds a name.
 public final class UseCommand extends CtlCommand {
-    /// The kinds in the list of locks that belong to each kind of name.
+    /// The kinds in the list of locks that belong to each kind of name; an empty list for all.
     private static final Map<String, List<String>> LOCK_KINDS = Map.of(
-            "lock", List.of("lock", "semaphore", "election", "barrier"),
+            "lock", List.of(),
             "key", List.of("etcd"),
             "znode", List.of("zookeeper"),
             "consul-key", List.of("consul"),
             "redis-key", List.of("redis"),
             "stack", List.of("terraform"));
+
+    /// The kinds whose names look alike, and in which other protocols keep their locks.
+    private static final List<String> KEY_KINDS = List.of("key", "znode", "consul-key", "redis-key", "stack");
 
     private final Argument<String> kind = parameter(
             "KIND",
@@ -58,8 +64,9 @@ public final class UseCommand extends CtlCommand {
                 .setLimit(limit.get())
                 .build();
         try (Althing althing = commonOptions.connect(AlthingOptions::lazily)) {
-            ActivityUseResponse view =
-                    althing.call(ActivityGrpc.getUseMethod(), request).await();
+            ActivityUseResponse view = kind.get().equals("lock")
+                    ? usesOfLock(althing, request)
+                    : althing.call(ActivityGrpc.getUseMethod(), request).await();
             List<Json> claims = claims(althing, request);
             if (commonOptions.isStructured()) {
                 var uses = view.getUsesList().stream()
@@ -69,13 +76,70 @@ public final class UseCommand extends CtlCommand {
                         .with("coverage", ViewText.json(view.getCoverage())));
             } else {
                 print(view, claims);
+                if (view.getUsesCount() == 0 && claims.isEmpty()) {
+                    suggestOtherKinds(althing, request);
+                }
             }
             return ViewText.finish(commonOptions, view.getCoverage());
         }
     }
 
-    /// Completes the name of a configuration, because a short name would match nothing.
+    /// Returns the uses of a native lock, and of the keys with which other protocols take such a lock.
+    private static ActivityUseResponse usesOfLock(Althing althing, ActivityUseRequest request) {
+        List<ActivityUseResponse> views = Stream.concat(Stream.of("lock"), KEY_KINDS.stream())
+                .flatMap(each -> usesIfAllowed(althing, request, each).stream())
+                .toList();
+        if (views.isEmpty()) {
+            // This call fails with the reason.
+            return althing.call(ActivityGrpc.getUseMethod(), request).await();
+        }
+        var all = ActivityUseResponse.newBuilder();
+        for (ActivityUseResponse view : views) {
+            view.getUsesList().stream()
+                    .filter(use -> use.getType() == NameUse.Type.HOLD
+                            || use.getName().getKind().equals("lock"))
+                    .forEach(all::addUses);
+            if (!all.hasCoverage() || all.getCoverage().getIsComplete()) {
+                all.setCoverage(view.getCoverage());
+            }
+        }
+        return all.build();
+    }
+
+    private static Optional<ActivityUseResponse> usesIfAllowed(Althing althing, ActivityUseRequest request, String of) {
+        try {
+            return Optional.of(althing.call(
+                            ActivityGrpc.getUseMethod(),
+                            request.toBuilder().setKind(of).build())
+                    .await());
+        } catch (AccessDeniedException _) {
+            return Optional.empty();
+        }
+    }
+
+    /// Keeps a wrong kind from looking like an unused name.
+    private void suggestOtherKinds(Althing althing, ActivityUseRequest request) {
+        if (!LOCK_KINDS.containsKey(request.getKind()) || request.getIsPrefix()) {
+            return;
+        }
+        for (String other : KEY_KINDS) {
+            if (!other.equals(request.getKind())
+                    && usesIfAllowed(althing, request, other).stream()
+                            .flatMap(view -> view.getUsesList().stream())
+                            .anyMatch(use -> !use.getName().getIsPrefix())) {
+                commonOptions.printNote("but the " + other + " of this name is used: see `ctl use " + other + "`");
+            }
+        }
+    }
+
+    /// Completes or refuses a name that would match nothing.
     private String fullName() {
+        boolean hasLastSlash =
+                !isPrefix.get() && name.get().length() > 1 && name.get().endsWith("/");
+        if (kind.get().equals("znode") && (!name.get().startsWith("/") || hasLastSlash)) {
+            throw CommandFailure.misused("the path of a znode begins with a slash, and does not end with one;"
+                    + " for the nodes below a node, use --prefix");
+        }
         if (!kind.get().equals("config") || isPrefix.get()) {
             return name.get();
         }
@@ -157,9 +221,7 @@ public final class UseCommand extends CtlCommand {
                     .fields("state", "owner", "session", "application", "host")
                     .print();
         }
-        if (view.getUsesList().stream().anyMatch(use -> use.getName().getIsSummary())) {
-            commonOptions.printNote("… sums up many names with this prefix: that client may not have used yours");
-        }
+        ViewText.explainSummaries(commonOptions, view.getUsesList().stream().map(NameUse::getName));
         if (coverage.getIsTruncated()) {
             commonOptions.printNote("there are more uses than these newest ones; use --limit, or a longer name");
         }

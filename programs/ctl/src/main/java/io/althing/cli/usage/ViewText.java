@@ -35,6 +35,9 @@ public final class ViewText {
 
     /// Returns a name for a table. `*` marks a prefix, and `…` a summary of several names.
     public static String name(UsedName name) {
+        if (name.getIsSummary() && name.getName().isEmpty()) {
+            return "(other names)";
+        }
         return EscapedText.cell(bytes(name)) + (name.getIsSummary() ? "…" : name.getIsPrefix() ? "*" : "");
     }
 
@@ -125,6 +128,14 @@ public final class ViewText {
 
     static String last(NameUse use, ActivityCoverage coverage) {
         return use.getOpen() > 0 ? "now" : ago(use.getLastMillis(), coverage);
+    }
+
+    /// Explains the summaries among the printed names, if there are any.
+    static void explainSummaries(CommonOptions options, Stream<UsedName> names) {
+        if (names.anyMatch(UsedName::getIsSummary)) {
+            options.printNote("PREFIX… and (other names) each sum up many names, which are too many to list. The client"
+                    + " may not have used a particular one");
+        }
     }
 
     /// Says how far back a view reaches.
