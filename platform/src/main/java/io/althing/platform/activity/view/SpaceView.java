@@ -37,6 +37,10 @@ final class SpaceView {
     private static final int USUAL_PREFIXES = 20;
 
     private static final int ROWS_PER_SAMPLE = 10;
+    /// A sample would miss the few rows that a caller wants among many others. So a view that skips
+    /// rows reads this many times more, in all of its tables together.
+    private static final int FILTERED_FACTOR = 10;
+
     private static final int BATCH = 256;
 
     /// When there are this many sums, the smaller half is dropped.
@@ -61,9 +65,11 @@ final class SpaceView {
     private final Map<Bytes, Sum> sums = new HashMap<>();
     private Sum total = new Sum(0, 0, true);
     private boolean isSampled;
+    private long filteredRowsLeft;
 
     SpaceView(Member member, ViewFilter filter, SpaceSource source, Bytes prefix, int rowsMax) {
         this.rowsMax = rowsMax;
+        this.filteredRowsLeft = (long) rowsMax * FILTERED_FACTOR;
         this.member = member;
         this.filter = filter;
         this.source = source;
@@ -115,7 +121,8 @@ final class SpaceView {
 
     private void measure(SpaceSource.Part part, KeyRange range, Bytes wanted, boolean hasNames) {
         int rows = read(keys -> keys.count(range));
-        if (rows <= rowsMax) {
+        if (rows <= rowsMax || isFiltered() && rows <= filteredRowsLeft) {
+            filteredRowsLeft -= rows;
             // Each batch reads the latest state, because an older one can be compacted meanwhile.
             for (Bytes from = range.from(); from != null; ) {
                 var rest = new KeyRange(from, range.to());
@@ -136,6 +143,12 @@ final class SpaceView {
                             : row(keys, keys.keyAt(range, (int) (position * keys.count(range))), part, wanted))
                     .ifPresent(row -> add(row, (double) rows / samples, hasNames));
         }
+    }
+
+    /// Returns whether the ranges can have rows that the caller may not read, or did not ask for.
+    private boolean isFiltered() {
+        boolean isSorted = !source.prefixOfTeam().apply("any").isEmpty();
+        return !filter.isRoot() || !isSorted && !prefix.isEmpty();
     }
 
     private <T> T read(Function<KeyspaceView, T> query) {

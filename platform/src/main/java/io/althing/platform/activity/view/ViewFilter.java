@@ -48,6 +48,10 @@ final class ViewFilter {
         return Objects.requireNonNullElse(scope.caller().user(), "");
     }
 
+    boolean isRoot() {
+        return isRoot;
+    }
+
     /// Returns the caller's teams; none for root.
     Set<String> teams() {
         return teams.keySet();

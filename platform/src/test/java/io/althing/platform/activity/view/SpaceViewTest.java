@@ -55,6 +55,13 @@ class SpaceViewTest {
             KindSpace narrowed = measure(member, "b/", 200);
             assertThat(sums(narrowed)).containsExactly("b/x/ 149 14900");
             assertThat(narrowed.getIsSampled()).isFalse();
+
+            var all = new SpaceSource.Part(_ -> List.of(KeyRange.prefix(Bytes.EMPTY)), key -> key);
+            var unsorted = new SpaceSource(NameKind.KEY, KeyspaceId.CLIENTS, '/', List.of(all), _ -> "");
+            var filter = new ViewFilter(member.store(), Caller.ANONYMOUS, Map.of());
+            assertThat(sums(new SpaceView(member, filter, unsorted, Bytes.utf8("c/"), 200).measure(2)))
+                    .as("a few wanted rows are found among many others")
+                    .containsExactly("c/x/ 1 100");
         }
     }
 

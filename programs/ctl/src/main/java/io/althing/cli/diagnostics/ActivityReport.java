@@ -34,7 +34,7 @@ record ActivityReport(String member, Optional<MemberActivity> activity, String f
         } catch (AccessDeniedException _) {
             throw CommandFailure.failed(
                     "slow requests, subscribers and usage show the activity of other users, so they need the role root:"
-                            + " log in with --user NAME as a user with this role");
+                            + " log in with --user NAME as a user with this role, or see your own with `ctl load`");
         } catch (AlthingException e) {
             return new ActivityReport(name, Optional.empty(), CommandFailure.explain(e));
         }

@@ -47,7 +47,10 @@ public final class SpaceCommand extends ClusterCommand {
                         "SHARE",
                         row -> Math.round(100.0 * row.prefix.getBytes() / Math.max(row.kind.getBytes(), 1)) + " %")
                 .column("NAMES", row -> about(row.kind) + row.prefix.getCount())
-                .printOr("no keys were found" + (prefix.get().isEmpty() ? "" : " with this prefix"));
+                .printOr((kinds.stream().anyMatch(KindSpace::getIsSampled)
+                                ? "the sample has no keys"
+                                : "no keys were found")
+                        + (prefix.get().isEmpty() ? "" : " with this prefix"));
         if (kind.get().isEmpty() && prefix.get().isEmpty()) {
             commonOptions.printNote("these are only keys, without configuration, messages and other data");
         }
