@@ -403,7 +403,7 @@ class ArchitectureRulesTest {
                 "|",
                 "platform\\.(grpc|gateway)\\..*",
                 // Interceptors and tracers, which see the status that ends a call.
-                ".*Interceptor|.*\\.(CountedRequests|MeteredCall|InboundBudget|GrpcMetrics|Tracing)",
+                ".*Interceptor|.*\\.(CountedRequests|MeteredCall|ReportedCall|InboundBudget|GrpcMetrics|Tracing)",
                 "server\\.traffic\\..*",
                 "protocol\\.nacos\\.wire\\.PayloadMarshaller",
                 // Clients.

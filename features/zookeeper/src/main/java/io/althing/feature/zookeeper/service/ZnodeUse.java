@@ -4,7 +4,6 @@ import io.althing.api.v1.GetZnodeRequest;
 import io.althing.api.v1.ListZnodesRequest;
 import io.althing.api.v1.WriteZnodesRequest;
 import io.althing.api.v1.ZnodeOperation;
-import io.althing.feature.zookeeper.state.ZnodeRows;
 import io.althing.feature.zookeeper.state.ZnodeTree;
 import io.althing.feature.zookeeper.state.ZooKeeperModule;
 import io.althing.platform.activity.NameKind;
@@ -53,10 +52,11 @@ public final class ZnodeUse implements FeatureUse {
     public List<SpaceSource> spaces() {
         List<SpaceSource.Part> parts = List.of(
                 new SpaceSource.Part(
-                        prefix -> ZnodeRows.ofNodes(NameSource.text(prefix)), row -> Bytes.utf8(ZnodeRows.pathOf(row))),
+                        prefix -> ZnodeTree.rangesOfNodes(NameSource.text(prefix)),
+                        row -> Bytes.utf8(ZnodeTree.pathOfRow(row))),
                 new SpaceSource.Part(
-                        prefix -> ZnodeRows.ofLargeData(NameSource.text(prefix)),
-                        row -> Bytes.utf8(ZnodeRows.pathOf(row))));
+                        prefix -> ZnodeTree.rangesOfLargeData(NameSource.text(prefix)),
+                        row -> Bytes.utf8(ZnodeTree.pathOfRow(row))));
         return List.of(new SpaceSource(NameKind.ZNODE, ZooKeeperModule.NUMBER, '/', parts, team -> "/" + team + "/"));
     }
 
