@@ -10,6 +10,7 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -33,12 +34,26 @@ final class SeataWireClient implements AutoCloseable {
     private final Socket socket;
     private final BlockingQueue<Object> responses = new LinkedBlockingQueue<>();
     private final Function<AbstractBranchEndRequest, BranchStatus> participant;
+    private final CountDownLatch closed = new CountDownLatch(1);
     private int lastId;
 
     SeataWireClient(int port, Function<AbstractBranchEndRequest, BranchStatus> participant) throws IOException {
         this.socket = new Socket("127.0.0.1", port);
         this.participant = participant;
         Thread.startVirtualThread(this::receive);
+        Thread.startVirtualThread(this::sendHeartbeats);
+    }
+
+    /// Both coordinators close a connection that is silent for some seconds, as one is while the
+    /// other connections of a test wait for large merged requests.
+    private void sendHeartbeats() {
+        try {
+            while (!closed.await(3, TimeUnit.SECONDS)) {
+                send(new Frame(Frame.Type.HEARTBEAT, 0, null));
+            }
+        } catch (IOException | InterruptedException e) {
+            responses.add(e);
+        }
     }
 
     Object call(AbstractMessage request) {
@@ -75,6 +90,10 @@ final class SeataWireClient implements AutoCloseable {
         try (var in = new DataInputStream(socket.getInputStream())) {
             while (true) {
                 var head = ByteBuffer.wrap(in.readNBytes(HEAD_BYTES));
+                if (head.getInt(3) == HEAD_BYTES) {
+                    // The response to a heartbeat has no body.
+                    continue;
+                }
                 Object message = new SeataSerializer((byte) 1).deserialize(in.readNBytes(head.getInt(3) - HEAD_BYTES));
                 if (message instanceof AbstractBranchEndRequest request) {
                     var response = request instanceof BranchCommitRequest
@@ -96,6 +115,7 @@ final class SeataWireClient implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        closed.countDown();
         socket.close();
     }
 }
