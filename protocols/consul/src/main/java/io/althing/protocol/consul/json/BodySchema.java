@@ -113,8 +113,9 @@ public final class BodySchema {
     }
 
     private static BodySchema service(String names) {
-        return strict(names + " ID Kind Tags Address TaggedAddresses Meta Port Ports SocketPath Weights"
+        return strict(names + " ID Kind Tags Address TaggedAddresses Meta Port Ports SocketPath"
                         + " EnableTagOverride Locality Proxy")
+                .with("Weights", strict("Passing Warning"))
                 .with("Connect", lenient().refusing("SidecarService", "there is no service mesh: leave it out"));
     }
 

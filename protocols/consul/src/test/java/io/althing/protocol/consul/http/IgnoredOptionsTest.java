@@ -53,6 +53,7 @@ class IgnoredOptionsTest {
         500 | No path            | GET catalog/nodes?datacenter=other
         400 | SidecarService     | PUT agent/service/register {'Name':'a','Connect':{'SidecarService':{}}}
         400 | Chek               | PUT agent/service/register {'Name':'a','Chek':{'TTL':'1s'}}
+        400 | Weights.Pasing     | PUT agent/service/register {'Name':'a','Weights':{'Pasing':5}}
         400 | Checks[0].Timout   | PUT agent/service/register {'Name':'a','Checks':[{'TTL':'1s','Timout':'1s'}]}
         400 | Namespace          | PUT agent/service/register {'Name':'a','Namespace':'team'}
         400 | only one           | PUT agent/check/register {'Name':'a','TTL':'9s','TCP':':1','Interval':'1s'}

@@ -143,6 +143,17 @@ class TransactionCallsTest {
     }
 
     @Test
+    void aNodeIsFoundByItsIdAlsoInTheTransactionThatCreatesIt() throws Exception {
+        String id = "\"ID\":\"11111111-2222-3333-4444-555555555555\",";
+        String byId = node("get", "").replace("\"Address", id + "\"Address");
+
+        assertThat(results(node("set", "n5").replace("\"Address", id + "\"Address"), byId))
+                .hasSize(2);
+        assertThat(results(byId).toString()).contains("\"n5\"");
+        assertThat(errors(node("delete", "n5"), byId)).hasSize(1);
+    }
+
+    @Test
     void aRefusalOfTheRegistryTakesBackTheKeys() throws Exception {
         assertThat(errors(kv("set", "e", ""), kv("set", "f", ""), service("set", "unknown", "web-1")))
                 .containsExactly("2 failed to change service \"web-1\" on node \"unknown\", \"unknown\" doesn't exist");
