@@ -10,6 +10,11 @@
   </parent>
   <artifactId>althing-cli</artifactId>
 
+  <properties>
+    <!-- Files outside this module that its tests read. -->
+    <tests.read>README.md</tests.read>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.althing</groupId>

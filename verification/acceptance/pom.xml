@@ -16,7 +16,7 @@
     <tests.extended.skip>false</tests.extended.skip>
     <tests.extended.tags/>
     <!-- Files outside of this module that its tests read. -->
-    <tests.read>althing build ops docs/start docs/operate/production.md docs/operate/standby.md
+    <tests.read>althing build ops README.md docs/start docs/operate/production.md docs/operate/standby.md
       docs/reference/flags.md docs/use/java-sdk.md docs/operate/proxies.md docs/reference/reachability.md</tests.read>
     <skipTests>false</skipTests>
     <tests.cache.skip>${skipTests}</tests.cache.skip>

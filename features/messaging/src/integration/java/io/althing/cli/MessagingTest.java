@@ -35,6 +35,18 @@ class MessagingTest {
     }
 
     @Test
+    void delayedMessagesAreMentioned() {
+        ran("topic", "create", "later");
+        assertThat(cliRunner.run("topic", "delete", "later").err()).doesNotContain("delayed");
+        assertThat(ran("topic", "publish", "later", "soon", "--delay-seconds", "3600")
+                        .out())
+                .doesNotContainPattern("\\.\\d{4}");
+        assertThat(ran("topic", "read", "later").err()).contains("no message was found");
+        assertThat(ran("topic", "delete", "later", "--yes").err()).contains("the delayed messages that wait");
+        assertThat(ran("topic", "--help").out()).containsPattern("queues,\\s+list,(?s:.*)delayed,\\s+find");
+    }
+
+    @Test
     void aTopicIsCreatedFilledReadAndDeleted() {
         ran("topic", "create", "orders", "--type", "fifo", "--queues", "2");
         ran("topic", "publish", "orders", "order 17", "--order-key", "ann", "--tag", "paid", "--property", "a=b");

@@ -8,6 +8,7 @@ import io.althing.client.discovery.InstanceOptions;
 import io.althing.client.discovery.ServiceInstance.Health;
 import io.althing.testkit.AlthingTest;
 import io.althing.testkit.TestCluster;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -42,6 +43,21 @@ class ServicesTest {
                 .contains("use --yes to confirm");
         ran("services", "deregister", "web", "web-1", "--yes");
         assertThat(cliRunner.run("services", "show", "web").err()).contains("there is no service web");
+    }
+
+    @Test
+    void aRemovalSaysHowToUndoIt() {
+        ran("services", "register", "undone", "10.0.0.1:80", "--id", "one");
+        assertThat(ran("services", "deregister", "undone", "one", "--yes").err())
+                .contains("`ctl revert undone");
+        List<String> revisions = ran("log", "undone").lines().stream()
+                .filter(line -> line.startsWith("revision "))
+                .map(line -> line.split(" ", -1)[1])
+                .toList();
+        assertThat(cliRunner.run("revert", "undone", revisions.getFirst()).err())
+                .contains("is a deletion", "revert to revision " + revisions.get(1));
+        ran("revert", "undone", revisions.get(1));
+        ran("services", "deregister", "undone", "one", "--yes");
     }
 
     @Test

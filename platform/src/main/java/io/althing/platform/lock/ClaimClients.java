@@ -81,6 +81,7 @@ final class ClaimClients {
         for (HeldLock.Builder lock : completed.getLocksBuilderList()) {
             if (lock.getKind().equals(source.kind().getKind())) {
                 Stream.concat(lock.getHoldersBuilderList().stream(), lock.getWaitingBuilderList().stream())
+                        .filter(claim -> !claim.getClient().getApplication().equals(ClientPrivacy.HIDDEN))
                         // The record of an older claim may be lost, and only that of a rival remain.
                         .filter(claim ->
                                 claim.getSinceMillis() >= found.getCoverage().getSinceMillis())

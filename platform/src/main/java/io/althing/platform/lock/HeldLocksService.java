@@ -80,7 +80,10 @@ public final class HeldLocksService extends HeldLocksGrpc.HeldLocksImplBase {
                 ? new LockPage(reader(caller, LISTED_CLAIMS_MAX), request).read(wanted)
                 : find(reader(caller, PageLimit.MAX), wanted, request);
         wanted.forEach(source -> response.addKinds(source.kind()));
-        return response.build();
+        var privacy = new ClientPrivacy(new Scope(context.member().store(), caller));
+        List<HeldLock> shown =
+                response.getLocksList().stream().map(privacy::shown).toList();
+        return response.clearLocks().addAllLocks(shown).build();
     }
 
     private static ListHeldLocksResponse.Builder find(
@@ -124,7 +127,10 @@ public final class HeldLocksService extends HeldLocksGrpc.HeldLocksImplBase {
         RequestErrors.throwIfFailed(
                 source.toRelease(name).check(context.member().store().authorizer(), caller));
         LockReader reader = reader(caller, PageLimit.MAX);
-        for (HeldLock lock : source.find(reader, name)) {
+        var privacy = new ClientPrivacy(reader.scope());
+        for (HeldLock found : source.find(reader, name)) {
+            // The caller's team can read the audit record, which describes the holder.
+            HeldLock lock = privacy.shown(found);
             for (LockClaim holder : lock.getHoldersList()) {
                 if (holder.getId().equals(request.getHolder())) {
                     return source.release(new ForcedRelease(context.member(), reader, lock, holder));

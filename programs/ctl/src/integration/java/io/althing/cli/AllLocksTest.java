@@ -47,6 +47,10 @@ import org.junit.jupiter.api.Timeout;
 import org.redisson.Redisson;
 import org.redisson.api.RLock;
 import org.redisson.config.Config;
+import redis.clients.jedis.DefaultJedisClientConfig;
+import redis.clients.jedis.HostAndPort;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.params.SetParams;
 
 /// The one list of the locks of all protocols, and their release by force. The user `app` of the team
 /// `shop` takes the locks. `sam` administers that team and `rita` may read it, while `bea`
@@ -336,6 +340,53 @@ class AllLocksTest {
                     new RedisOperation.ForceRelease(0, Bytes.utf8("shop:plain"), Bytes.EMPTY, 1)));
         } finally {
             redisson.shutdown(0, 1, TimeUnit.SECONDS);
+        }
+    }
+
+    @Test
+    void aTeamDoesNotSeeClientsFromOutside() {
+        var config = DefaultJedisClientConfig.builder()
+                .user("root")
+                .password(FieldTrace.PASSWORD)
+                .clientName("secret-program")
+                .timeoutMillis(60_000)
+                .build();
+        try (var redis = new Jedis(new HostAndPort("127.0.0.1", cluster.protocolPort(0, "redis")), config);
+                var _ = root.locks().lock("shop/ofroot").acquire().await()) {
+            redis.set("shop:ofroot", "t", SetParams.setParams().nx());
+            for (String name : List.of("shop:ofroot", "shop/ofroot")) {
+                for (String command : List.of("list %s", "show %s", "list %s -o json", "show %s -o json")) {
+                    assertThat(ctl("root", "lock " + command.formatted(name))).contains("127.0.0.1");
+                    assertThat(ctl("rita", "lock " + command.formatted(name)).replace(name, ""))
+                            .contains("(hidden)")
+                            .doesNotContain("secret-program", "127.0.0.1", "root");
+                }
+            }
+            assertThat(run("rita", "lock release shop:ofroot --force --yes").err())
+                    .contains("permission to read and write this name");
+            assertThat(run("bea", "use redis-key shop:ofroot").err()).contains("permission to read or write this name");
+            assertThat(run("bea", "lock release shop:ofroot --kind redis --force --yes")
+                            .err())
+                    .contains("or you may not read it");
+            assertThat(run("sam", "lock release shop:ofroot --force --yes").err())
+                    .contains("next holder; with --session t, it is safe to repeat");
+            assertThat(ctl("rita", "changes --kind cluster --by sam -o json --name shop:ofroot"))
+                    .contains("lock.force-release")
+                    .doesNotContain("as root");
+
+            redis.set("shop:ofroot", "next", SetParams.setParams().nx());
+            assertThat(run("sam", "lock release shop:ofroot --force --yes --session t")
+                            .code())
+                    .isEqualTo(1);
+            var overtaken = CliRunner.of(cluster)
+                    .with("ALTHING_PASSWORD", FieldTrace.PASSWORD)
+                    .as("sam")
+                    .typing("y")
+                    .whileAsked(() -> redis.del("shop:ofroot"))
+                    .run("lock", "release", "shop:ofroot", "--force");
+            assertThat(overtaken.err())
+                    .contains("no longer holds", "`lock show`")
+                    .doesNotContain("acquire", "HeldLocks");
         }
     }
 

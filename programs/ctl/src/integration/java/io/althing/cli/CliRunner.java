@@ -33,6 +33,7 @@ public final class CliRunner {
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
     private byte[] in = {};
     private String typed;
+    private Runnable beforeAnswer = () -> {};
     private boolean isWatching;
     private List<String> login = List.of();
 
@@ -74,6 +75,12 @@ public final class CliRunner {
         return this;
     }
 
+    /// Runs an action between each question and its answer.
+    CliRunner whileAsked(Runnable action) {
+        beforeAnswer = action;
+        return this;
+    }
+
     List<String> questions() {
         return questions;
     }
@@ -92,6 +99,7 @@ public final class CliRunner {
             @Override
             public String ask(String question) {
                 questions.add(question);
+                beforeAnswer.run();
                 return typed;
             }
 

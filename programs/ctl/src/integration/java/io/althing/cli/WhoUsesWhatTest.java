@@ -96,6 +96,7 @@ class WhoUsesWhatTest {
                 assertThat(partial.code()).isEqualTo(3);
                 assertThat(partial.out()).startsWith("no use is known");
                 assertThat(partial.err()).contains("incomplete: the clients of " + name + " are missing");
+                assertThat(ctl.run("top", "--once", "--hot").code()).isEqualTo(3);
 
                 long before = use(operator, "key", "hot").getCoverage().getNowMillis();
                 cluster.restart(away);

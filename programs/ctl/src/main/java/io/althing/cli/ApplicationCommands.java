@@ -65,7 +65,8 @@ final class ApplicationCommands {
                 Subcommand.of(
                         "topic",
                         () -> TopicCommands.of(),
-                        "Topics of messages: create, quota, retention, list, delete, publish, read."),
+                        "Topics of messages: create, quota, retention, queues, list, delete, publish, read, delayed,"
+                                + " find."),
                 Subcommand.of(
                         "group",
                         () -> GroupCommands.of(),

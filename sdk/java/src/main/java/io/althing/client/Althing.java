@@ -344,15 +344,16 @@ public final class Althing implements AutoCloseable {
         return new Migrations(rpc);
     }
 
-    /// Makes a unary call of the native API for which the SDK has no method of its own. The call is
-    /// treated as a write: it is not repeated if it may have had an effect.
+    /// Makes a unary call of the native API for which the SDK has no method of its own. A call that
+    /// only reads, such as `List` or `Get`, is repeated after a failure. Any other call is treated as
+    /// a write: it is not repeated if it may have had an effect.
     ///
     /// @param method a generated method, such as `ServicesGrpc.getAdjustMethod()`
     public <Q, A> Answer<A> call(MethodDescriptor<Q, A> method, Q request) {
         if (method.getType() != MethodDescriptor.MethodType.UNARY) {
             throw new IllegalArgumentException(method.getFullMethodName() + " is a stream: use a gRPC client for it");
         }
-        return rpc.write(method, request, response -> response);
+        return rpc.readOrWrite(method, request);
     }
 
     /// Returns the API for the status, alarms, snapshots and defragmentation of members.

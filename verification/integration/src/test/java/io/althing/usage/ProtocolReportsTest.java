@@ -45,6 +45,7 @@ import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.JedisPubSub;
+import redis.clients.jedis.Protocol;
 import redis.clients.jedis.exceptions.JedisDataException;
 
 /// Checks the rarer cases of docs/reference/client-reports.md, without authentication.
@@ -106,6 +107,26 @@ class ProtocolReportsTest {
             thread.join();
 
             awaitUses("redis-channel", "news.sport", "FOLLOW mailer 0");
+        }
+    }
+
+    @Test
+    void theProbeOfALibraryIsNoError() {
+        try (Jedis redis = redis("prober")) {
+            for (String subcommand : List.of("MAINT_NOTIFICATIONS", "MAINT_NOTIFICATIONS", "NOSUCH")) {
+                assertThatThrownBy(() -> redis.sendCommand(Protocol.Command.CLIENT, subcommand, "ON"))
+                        .isInstanceOf(JedisDataException.class);
+            }
+            // The commands of one connection are reported in their order.
+            redis.get("probed");
+            awaitUses("redis-key", "probed", "READ prober 0");
+            var request = ActivityLoadRequest.newBuilder().setLimit(100).build();
+            assertThat(althing.call(ActivityGrpc.getLoadMethod(), request)
+                            .await()
+                            .getClientsList())
+                    .filteredOn(each -> each.getClient().getApplication().equals("prober"))
+                    .singleElement()
+                    .satisfies(each -> assertThat(each.getErrors()).isEqualTo(1));
         }
     }
 

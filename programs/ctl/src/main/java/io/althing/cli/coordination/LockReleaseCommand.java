@@ -13,6 +13,7 @@ import io.althing.cli.terminal.Json;
 import io.althing.client.Althing;
 import io.althing.client.admin.HeldResource;
 import io.althing.client.admin.ResourceKind;
+import io.althing.client.error.AccessDeniedException;
 import io.althing.client.error.NotHeldException;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,8 @@ import java.util.stream.Collectors;
 final class LockReleaseCommand extends ClusterCommand {
     private final Argument<String> name = parameter("NAME");
     private final Argument<Boolean> isForced = flag("--force", "required, because the holder may still be working");
-    private final Argument<String> session = option("--session", "ID", "session of the holder, if there are several");
+    private final Argument<String> session =
+            option("--session", "ID", "release only this holder; use it in scripts, which may repeat the command");
 
     private final Argument<Integer> database =
             option("--database", "N", "database of a Redis lock, if several have the name", Integer.class);
@@ -36,6 +38,17 @@ final class LockReleaseCommand extends ClusterCommand {
             throw CommandFailure.misused("the holder normally releases its lock itself, and may still be working;"
                     + " to release the lock anyway, use --force");
         }
+        try {
+            findAndRelease(althing);
+        } catch (AccessDeniedException _) {
+            throw CommandFailure.failed("permission denied: to release " + EscapedText.cell(name.get())
+                    + ", you need the permission to read and write this name, which the administrators and writers of"
+                    + " its team have; the ACL of a znode and the lock of a Terraform state can demand more;"
+                    + " log in with --user NAME as such a user");
+        }
+    }
+
+    private void findAndRelease(Althing althing) {
         Optional<HeldResource> own = of.nativeResource(althing, name.get());
         if (own.isPresent() && own.get().holdersTotal() > 0) {
             release(althing, own.get(), of.nativeKind().orElseThrow());
@@ -48,7 +61,7 @@ final class LockReleaseCommand extends ClusterCommand {
         if (kinds.isEmpty()) {
             throw CommandFailure.failed(
                     "no client holds the " + of.nativeKind().map(Json::word).orElse("lock") + " "
-                            + EscapedText.cell(name.get()) + ": nothing was released");
+                            + EscapedText.cell(name.get()) + ", or you may not read it: nothing was released");
         } else if (kinds.size() > 1) {
             throw CommandFailure.misused("several kinds of lock have this name: choose one with --kind "
                     + EscapedText.line(String.join(" or ", kinds)));
@@ -102,9 +115,16 @@ final class LockReleaseCommand extends ClusterCommand {
                 .setKind(lock.getKind())
                 .setName(lock.getName())
                 .setHolder(holder.getId());
-        long revision = althing.call(HeldLocksGrpc.getReleaseMethod(), request.build())
-                .await()
-                .getRevision();
+        long revision;
+        try {
+            revision = althing.call(HeldLocksGrpc.getReleaseMethod(), request.build())
+                    .await()
+                    .getRevision();
+        } catch (NotHeldException _) {
+            throw CommandFailure.failed(from + " no longer holds " + AllLocks.title(lock)
+                    + ", so nothing was released; `lock show` shows the holder");
+        }
+        warnOfRepetition(lock.getWaitingTotal() > 0 || lock.getHasUnknownWaiters(), holders.getFirst());
         commonOptions.print(
                 "released by force from " + from + " at revision " + revision,
                 Json.of("revision", revision)
@@ -124,6 +144,7 @@ final class LockReleaseCommand extends ClusterCommand {
             long revision = althing.coordinationAdmin()
                     .forceRelease(kind, name.get(), holder)
                     .await();
+            warnOfRepetition(found.waitingTotal() > 0, LeaseId.show(holder.session()));
             commonOptions.print(
                     "released by force from " + from + " at revision " + revision,
                     Json.of("revision", revision)
@@ -132,6 +153,13 @@ final class LockReleaseCommand extends ClusterCommand {
         } catch (NotHeldException _) {
             throw CommandFailure.failed("the lock is no longer held with token " + holder.token()
                     + ", so nothing was released; `lock show` shows the holder");
+        }
+    }
+
+    private void warnOfRepetition(boolean mayHaveWaiters, String released) {
+        if (mayHaveWaiters && session.get().isEmpty()) {
+            commonOptions.printNote("the same command would now take the lock from its next holder; with --session "
+                    + EscapedText.cell(released) + ", it is safe to repeat");
         }
     }
 

@@ -41,6 +41,7 @@ final class LockShowCommand extends ClusterCommand {
             own.ifPresent(this::show);
         } else if (found.isEmpty()) {
             commonOptions.print(name + " is not held");
+            commonOptions.printNote("a lock that you may not read also appears as not held");
         }
     }
 

@@ -83,7 +83,7 @@ public final class TopCommand extends CtlCommand {
                 ActivityLoadResponse hot = isHotShown.get() ? load() : ActivityLoadResponse.getDefaultInstance();
                 show(sample(memberHttpClient), hot, prefixes.take(HOT_SHOWN), isScreen);
                 if (isOnce.get() || commonOptions.terminal().out().checkError()) {
-                    return 0;
+                    return ViewText.gaps(hot.getCoverage()).isEmpty() ? 0 : CommandFailure.INCOMPLETE;
                 }
             }
         }
@@ -121,6 +121,7 @@ public final class TopCommand extends CtlCommand {
     private void show(List<Row> rows, ActivityLoadResponse hot, Map<String, Long> prefixes, boolean isScreen) {
         if (commonOptions.isStructured()) {
             commonOptions.print(json(rows, hot, prefixes));
+            ViewText.gaps(hot.getCoverage()).forEach(commonOptions::printNote);
             return;
         }
         // Build the page in memory and print it at once, so that no partial update is visible.

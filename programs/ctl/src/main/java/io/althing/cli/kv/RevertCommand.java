@@ -1,6 +1,7 @@
 package io.althing.cli.kv;
 
 import io.althing.api.v1.ChangesGrpc;
+import io.althing.api.v1.PastChange;
 import io.althing.api.v1.PastVersion;
 import io.althing.api.v1.RestoreVersionRequest;
 import io.althing.cli.command.Argument;
@@ -41,6 +42,8 @@ public final class RevertCommand extends ClusterCommand {
                 .findFirst()
                 .orElseThrow(() -> CommandFailure.failed(
                         "the cluster has no history of this name; `althing ctl changes` shows what has changed"));
+        refuseDeletion(versions(althing, found, name)
+                .filter(version -> version.getChange().getInstance().equals(meant)));
         var request = RestoreVersionRequest.newBuilder()
                 .setKind(found)
                 .setName(newest.getChange().getName())
@@ -49,6 +52,23 @@ public final class RevertCommand extends ClusterCommand {
                 .setCurrentRevision(newest.getCurrentRevision());
         althing.call(ChangesGrpc.getRestoreMethod(), request.build()).await();
         commonOptions.print("restored the value of revision " + revision, "restoredRevision", revision.get());
+    }
+
+    /// Names the right revision if the user has chosen the deletion that is to be undone.
+    private void refuseDeletion(Stream<PastVersion> newestFirst) {
+        var rest = newestFirst
+                .map(PastVersion::getChange)
+                .filter(change -> change.getRevision() <= revision.get())
+                .iterator();
+        if (rest.hasNext()
+                && rest.next() instanceof PastChange chosen
+                && chosen.getRevision() == revision.get()
+                && chosen.getAction().equals("deleted")) {
+            throw CommandFailure.failed("revision " + revision + " is a deletion, which has no value: "
+                    + (rest.hasNext()
+                            ? "to undo it, revert to revision " + rest.next().getRevision()
+                            : "the history no longer has the value before it"));
+        }
     }
 
     private static Stream<PastVersion> versions(Althing althing, String ofKind, Bytes name) {

@@ -5,6 +5,7 @@ import static io.althing.cli.messaging.OptionRanges.atLeast;
 import io.althing.cli.command.Argument;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
+import io.althing.cli.terminal.InstantFormat;
 import io.althing.client.Althing;
 import io.althing.client.messaging.NewMessage;
 import java.io.IOException;
@@ -33,7 +34,7 @@ final class PublishMessageCommand extends ClusterCommand {
             var time = Instant.now().plus(Duration.ofSeconds(delaySeconds.get()));
             long number =
                     althing.topic(name.get()).publishAt(time, message).await().number();
-            commonOptions.print("the message will be delivered at " + time, "scheduled", number);
+            commonOptions.print("the message will be delivered at " + InstantFormat.of(time), "scheduled", number);
         } else {
             var offsets = althing.topic(name.get()).publish(message).await();
             commonOptions.print("the message is stored", "offset", offsets.isEmpty() ? -1 : offsets.getFirst());

@@ -2,6 +2,8 @@ package io.althing.cli.messaging;
 
 import static io.althing.cli.messaging.OptionRanges.atLeast;
 
+import io.althing.api.v1.ListScheduledRequest;
+import io.althing.api.v1.MessagingGrpc;
 import io.althing.cli.command.Argument;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
@@ -14,6 +16,7 @@ import io.althing.cli.terminal.InstantFormat;
 import io.althing.cli.terminal.Json;
 import io.althing.cli.usage.UseWarning;
 import io.althing.client.Althing;
+import io.althing.client.error.AlthingException;
 import io.althing.client.kv.Bytes;
 import io.althing.client.messaging.DeliveryFailure;
 import io.althing.client.messaging.GroupProgress;
@@ -148,9 +151,26 @@ public final class TopicCommands {
         @Override
         protected void execute(Althing althing) {
             UseWarning.print(commonOptions, althing, "topic", name.get());
+            if (hasDelayedMessages(althing)) {
+                commonOptions.printNote("warning: the delayed messages that wait in this topic are deleted with it;"
+                        + " `ctl topic delayed` shows them");
+            }
             confirmation.ask("delete the topic " + EscapedText.cell(name.get()) + " with all its messages");
             long revision = althing.messagingAdmin().deleteTopic(name.get()).await();
             commonOptions.print("topic " + EscapedText.cell(name.get()) + " is deleted", "revision", revision);
+        }
+
+        private boolean hasDelayedMessages(Althing althing) {
+            var request = ListScheduledRequest.newBuilder().setTopic(name.get()).build();
+            try {
+                return althing.call(MessagingGrpc.getListScheduledMethod(), request)
+                                .await()
+                                .getMessagesCount()
+                        > 0;
+            } catch (AlthingException _) {
+                // A warning must not prevent the deletion, which reports its own failure.
+                return false;
+            }
         }
     }
 
@@ -175,6 +195,10 @@ public final class TopicCommands {
             int left = limit.get();
             for (int each = first; each <= last && left > 0; each++) {
                 left -= read(althing, each, left, queues > 1);
+            }
+            if (left > 0 && left == limit.get()) {
+                commonOptions.printNote(
+                        "no message was found; `ctl topic delayed` shows those that wait for their time");
             }
         }
 

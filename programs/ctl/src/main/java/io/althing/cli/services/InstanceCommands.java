@@ -110,6 +110,9 @@ final class InstanceCommands {
             confirmation.ask("remove the instance " + name + ", which is " + Json.word(instance.state()));
             althing.serviceAdmin().deregister(instance).await();
             report("removed " + name, instance, "removed", true);
+            String service = EscapedText.cell(instance.service());
+            commonOptions.printNote("to undo this, run `ctl revert " + service + " REVISION` with the last revision"
+                    + " before the removal in `ctl log " + service + "`; an instance with a lease must register again");
         }
     }
 

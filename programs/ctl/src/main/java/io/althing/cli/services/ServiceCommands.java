@@ -50,7 +50,8 @@ public final class ServiceCommands {
                 Subcommand.of(
                         "deregister",
                         InstanceCommands.Deregister::new,
-                        "Remove an instance at once. A program that is still connected registers itself again."),
+                        "Remove an instance at once; `ctl revert` restores it. A program that is still connected"
+                                + " registers itself again."),
                 Subcommand.of(
                         "watch",
                         WatchServiceCommand::new,

@@ -23,7 +23,7 @@ public final class LineDiff {
             return List.of("    " + EscapedText.cell(now));
         }
         if (before.equals(now)) {
-            return List.of("    (the same value)");
+            return List.of(now.isEmpty() ? "    (an empty value)" : "    (the same value)");
         }
         List<String> oldLines = lines(before);
         List<String> diff = UnifiedDiffUtils.generateUnifiedDiff(

@@ -81,6 +81,9 @@ public final class UseCommand extends CtlCommand {
                 }
             }
             return ViewText.finish(commonOptions, view.getCoverage());
+        } catch (AccessDeniedException _) {
+            throw CommandFailure.failed("permission denied: to see who uses " + EscapedText.cell(wanted)
+                    + ", you need the permission to read or write this name; log in with --user NAME as such a user");
         }
     }
 

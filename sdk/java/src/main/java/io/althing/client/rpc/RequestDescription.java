@@ -79,6 +79,17 @@ final class RequestDescription {
             Map.entry("althing.v1.Logins/ChangePassword", "change of the password"),
             Map.entry("althing.v1.Audit/List", "read of the audit log"),
             Map.entry("althing.v1.Activity/Look", "read of a member's activity"),
+            Map.entry("althing.v1.Activity/Load", "read of the load"),
+            Map.entry("althing.v1.Activity/Use", "read of the users of"),
+            Map.entry("althing.v1.Activity/Space", "read of the used space"),
+            Map.entry("althing.v1.Activity/Map", "read of the map of applications"),
+            Map.entry("althing.v1.HeldLocks/List", "list of locks"),
+            Map.entry("althing.v1.HeldLocks/Release", "release by force of"),
+            Map.entry("althing.v1.Changes/List", "list of changes"),
+            Map.entry("althing.v1.Changes/Versions", "read of the history of"),
+            Map.entry("althing.v1.Changes/Restore", "restore of"),
+            Map.entry("althing.v1.Messaging/ListScheduled", "list of delayed messages"),
+            Map.entry("althing.v1.Search/Find", "search"),
             Map.entry("althing.v1.Sessions/Close", "end of a session"),
             Map.entry("althing.v1.Sessions/List", "list of sessions"),
             Map.entry("althing.v1.Sessions/Review", "review of what a session holds"),
@@ -168,10 +179,16 @@ final class RequestDescription {
             FieldDescriptor field = request.getDescriptorForType().findFieldByName(each);
             if (field != null && (!each.equals(ID) || field.getJavaType() == FieldDescriptor.JavaType.STRING)) {
                 String end = isRange(request) ? " and following keys" : "";
-                return " " + described(request.getField(field)) + end;
+                String name = described(request.getField(field));
+                // In the request for a list, an empty name means that there is no filter.
+                return each.equals("name") && name.equals("''") && isList(request) ? "" : " " + name + end;
             }
         }
         return "";
+    }
+
+    private static boolean isList(Message request) {
+        return request.getDescriptorForType().getName().startsWith("List");
     }
 
     private static boolean isRange(Message request) {

@@ -150,6 +150,15 @@ public final class Rpc {
         return call(method, request, RetryMode.WRITE, decode);
     }
 
+    /// Sends any unary request of the native API, as a read if its method is known to change nothing,
+    /// and otherwise as a write. In both cases, the member may take the whole timeout to respond.
+    public <Q, A> Answer<A> readOrWrite(MethodDescriptor<Q, A> method, Q request) {
+        RetryMode retryMode = RetryMode.of(method.getFullMethodName());
+        UnaryCall<Q, A, A> call =
+                new UnaryCall<>(this, method, request, UnaryOperator.identity(), retryMode, Function.identity());
+        return new Answer<>(call.startUnbounded(), callbacks());
+    }
+
     /// Sends a write that takes effect only once, so that it can always be repeated.
     public <Q, A, T> Answer<T> idempotent(
             MethodDescriptor<Q, A> method, Q request, Function<? super A, ? extends T> decode) {

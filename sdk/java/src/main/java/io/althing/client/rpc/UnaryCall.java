@@ -44,6 +44,9 @@ final class UnaryCall<Q, A, T> {
     private boolean mayHaveEffect;
     private int renewals;
 
+    /// Whether an attempt that was sent ends after the time for one attempt.
+    private boolean isBounded;
+
     UnaryCall(
             Rpc rpc,
             MethodDescriptor<Q, A> method,
@@ -57,11 +60,18 @@ final class UnaryCall<Q, A, T> {
         this.again = again;
         this.retryMode = retryMode;
         this.decode = decode;
+        this.isBounded = retryMode != RetryMode.WRITE;
     }
 
     CompletableFuture<T> start() {
         attempt();
         return result;
+    }
+
+    /// Starts a call in which an attempt that was sent may use the whole timeout.
+    CompletableFuture<T> startUnbounded() {
+        isBounded = false;
+        return start();
     }
 
     /// Starts the call for a request that has waited or was sent in another way; see [Rpc#resume].
@@ -153,7 +163,7 @@ final class UnaryCall<Q, A, T> {
                 ? "; no member listens there"
                 : "; is a majority of the members running and reachable?";
         fail(
-                mayHaveEffect && retryMode != RetryMode.READ
+                mayHaveEffect
                         ? new UnknownOutcomeException(text + "; it may have taken effect: read the data back", cause)
                         : new UnavailableException(text + advice, cause));
     }
@@ -161,7 +171,7 @@ final class UnaryCall<Q, A, T> {
     /// Returns the exception to report for an attempt that had no effect. If an earlier attempt of
     /// a write may have taken effect, the overall outcome is still unknown.
     private AlthingException afterEarlierAttempts(AlthingException failure) {
-        return mayHaveEffect && retryMode != RetryMode.READ
+        return mayHaveEffect
                 ? new UnknownOutcomeException(
                         failure.getMessage() + "; an earlier attempt may have taken effect: read the data back",
                         failure)
@@ -205,7 +215,6 @@ final class UnaryCall<Q, A, T> {
         }
 
         void start() {
-            boolean isBounded = retryMode != RetryMode.WRITE;
             long nanos = isBounded ? Math.min(remainingNanos(), rpc.attemptNanos()) : remainingNanos();
             CallOptions options = CallOptions.DEFAULT
                     .withDeadlineAfter(nanos, TimeUnit.NANOSECONDS)
@@ -222,7 +231,7 @@ final class UnaryCall<Q, A, T> {
             }
         }
 
-        /// Cancels a write that was not sent yet when connecting takes too long, so that it can go
+        /// Cancels a request that was not sent yet when connecting takes too long, so that it can go
         /// to another member.
         private void giveUpConnecting(ClientCall<Q, A> call) {
             if (!isOver.get() && !sending.isSent()) {
@@ -289,7 +298,7 @@ final class UnaryCall<Q, A, T> {
                 return;
             }
             rpc.members().failed(memberChannel, status);
-            mayHaveEffect |= !isUnseen;
+            mayHaveEffect |= !isUnseen && retryMode != RetryMode.READ;
             if (rpc.isClosed()) {
                 String effect = mayHaveEffect ? "; if it was a write, it may have taken effect" : "";
                 fail(new ClientClosedException(named() + " was in progress when the client was closed" + effect, null));

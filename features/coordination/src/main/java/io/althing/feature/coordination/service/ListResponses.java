@@ -18,6 +18,7 @@ import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.grpc.PageLimit;
 import io.althing.platform.grpc.UnaryResponses;
+import io.althing.platform.lock.ClientPrivacy;
 import io.althing.platform.read.ReadPermission;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.PermissionSpace;
@@ -46,7 +47,7 @@ final class ListResponses {
         this.keys = keys;
         this.listing = new ResourceListing(
                 keys, name -> access.mayRead(caller, ReadPermission.of(PermissionSpace.COORDINATION, name)));
-        this.messages = new ResourceMessages(keys, context.revisionTimes());
+        this.messages = new ResourceMessages(keys, context.revisionTimes(), new ClientPrivacy(access, caller));
         // Any user can list a session that holds nothing, so only root sees the clients of other users here.
         boolean isRoot = access.mayRead(caller, ReadPermission.ROOT);
         this.isUserVisible = user -> isRoot || user.equals(caller.user());

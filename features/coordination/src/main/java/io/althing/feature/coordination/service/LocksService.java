@@ -37,10 +37,12 @@ import io.althing.platform.ProtocolContext;
 import io.althing.platform.grpc.ByteStrings;
 import io.althing.platform.grpc.PageLimit;
 import io.althing.platform.grpc.UnaryResponses;
+import io.althing.platform.lock.ClientPrivacy;
 import io.althing.platform.read.Observed;
 import io.althing.platform.read.ReadPermission;
 import io.althing.platform.read.StateAccess;
 import io.althing.platform.state.Slice;
+import io.althing.store.auth.Caller;
 import io.althing.store.auth.PermissionSpace;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
@@ -192,10 +194,11 @@ public final class LocksService extends LocksGrpc.LocksImplBase {
     public void look(LookRequest request, StreamObserver<ResourceState> call) {
         respond(call, () -> {
             ResourceId resource = ResourceMessages.resourceId(request.getKind(), request.getName());
+            Caller caller = currentCaller();
             return access.read(
-                    currentCaller(),
+                    caller,
                     ReadPermission.of(PermissionSpace.COORDINATION, resource.name()),
-                    keys -> state(keys, resource, request));
+                    keys -> state(keys, caller, resource, request));
         });
     }
 
@@ -204,16 +207,19 @@ public final class LocksService extends LocksGrpc.LocksImplBase {
         UnaryResponses.checked(call, () -> {
             ResourceId resource = ResourceMessages.resourceId(request.getKind(), request.getName());
             KeyRange holds = HOLDS.where(resource).range();
+            Caller caller = currentCaller();
             access.stream(
-                    currentCaller(),
+                    caller,
                     ReadPermission.of(PermissionSpace.COORDINATION, resource.name()),
-                    keys -> Observed.of(state(keys, resource, request), holds),
+                    keys -> Observed.of(state(keys, caller, resource, request), holds),
                     call);
         });
     }
 
-    private ResourceState state(KeyspaceView keys, ResourceId resource, LookRequest request) {
-        return new ResourceMessages(keys, context.revisionTimes()).state(resource, PageLimit.of(request.getLimit()));
+    private ResourceState state(KeyspaceView keys, Caller caller, ResourceId resource, LookRequest request) {
+        var privacy = new ClientPrivacy(access, caller);
+        return new ResourceMessages(keys, context.revisionTimes(), privacy)
+                .state(resource, PageLimit.of(request.getLimit()));
     }
 
     @Override

@@ -20,6 +20,7 @@ import io.althing.feature.coordination.state.ResourceRequest;
 import io.althing.feature.coordination.state.ResourceType;
 import io.althing.platform.activity.RevisionTimes;
 import io.althing.platform.grpc.ByteStrings;
+import io.althing.platform.lock.ClientPrivacy;
 import io.althing.store.data.Bytes;
 import io.althing.store.module.KeyspaceView;
 import java.util.List;
@@ -31,10 +32,12 @@ import java.util.List;
 public final class ResourceMessages {
     private final KeyspaceView keys;
     private final RevisionTimes times;
+    private final ClientPrivacy privacy;
     private final long nowMillis = System.currentTimeMillis();
 
     /// Creates a converter that reads from one state of the store.
-    ResourceMessages(KeyspaceView keys, RevisionTimes times) {
+    ResourceMessages(KeyspaceView keys, RevisionTimes times, ClientPrivacy privacy) {
+        this.privacy = privacy;
         this.keys = keys;
         this.times = times;
     }
@@ -146,9 +149,9 @@ public final class ResourceMessages {
         return message.build();
     }
 
-    /// Describes the client that has opened a session.
-    SessionClient.Builder client(long session) {
-        return client(keys, session);
+    /// Describes the client that has opened a session, as far as the caller may see it.
+    SessionClient client(long session) {
+        return privacy.shown(client(keys, session).build());
     }
 
     static SessionClient.Builder client(KeyspaceView keys, long session) {

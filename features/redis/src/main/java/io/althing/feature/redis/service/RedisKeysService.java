@@ -19,6 +19,7 @@ import io.althing.feature.redis.state.data.RedisRights;
 import io.althing.feature.redis.state.data.RedisTables;
 import io.althing.platform.grpc.ByteStrings;
 import io.althing.platform.grpc.PageLimit;
+import io.althing.platform.lock.ClientPrivacy;
 import io.althing.platform.lock.LockReader;
 import io.althing.platform.read.ReadPermission;
 import io.althing.platform.read.StateAccess;
@@ -89,6 +90,7 @@ public final class RedisKeysService extends RedisKeysGrpc.RedisKeysImplBase {
                         row -> names.contains(row.key().name())
                                 && !LockKeys.holdersOf(keys, row.key(), row.value(), HOLDERS_MAX)
                                         .isEmpty());
+        var privacy = new ClientPrivacy(state, caller);
         var response = ListRedisLocksResponse.newBuilder().setNextPage(page.token());
         for (var row : page.rows()) {
             response.addLocks(RedisLock.newBuilder()
@@ -98,7 +100,10 @@ public final class RedisKeysService extends RedisKeysGrpc.RedisKeysImplBase {
                             .map(LockReader::text)
                             .toList())
                     .setToken(row.modRevision())
-                    .setClient(row.value().client())
+                    .setClient(
+                            privacy.sees(RedisLocks.clientOf(row.value()).getUser())
+                                    ? row.value().client()
+                                    : ClientPrivacy.HIDDEN)
                     .setSinceMillis(row.value().createdMillis())
                     .setExpiresAtMillis(
                             Expiries.dateMillis(keys.time(), row.value().expiresAtMillis())));

@@ -133,7 +133,7 @@ public record RedisLocks(Supplier<ClusterTime> clock) implements LockSource {
                 + HexFormat.of().formatHex(Digests.sha256().digest(holder.array()), 0, 12);
     }
 
-    private static SessionClient.Builder clientOf(RedisValue value) {
+    static SessionClient.Builder clientOf(RedisValue value) {
         Matcher parts = CLIENT.matcher(value.client());
         var client = SessionClient.newBuilder();
         return !parts.matches()

@@ -33,7 +33,7 @@ record CommandActivity(RedisWords words) {
     /// Reports the command when its reply is known.
     void report(RedisSession session, long startNanos, RedisReply reply) {
         String name = words.name();
-        if (INTRODUCTIONS.contains(name) && !(reply instanceof RedisReply.Failure)) {
+        if (INTRODUCTIONS.contains(name) && (!(reply instanceof RedisReply.Failure) || isProbe())) {
             return;
         }
         RedisCommand stored = RedisCommands.find(name);
@@ -57,6 +57,14 @@ record CommandActivity(RedisWords words) {
         } else {
             request.fail(CommandStatistics.codeOf(text));
         }
+    }
+
+    /// Returns whether a library only asks for a feature of Redis' commercial editions. It does so on
+    /// each connection, and expects the error.
+    private boolean isProbe() {
+        return words.name().equals("client")
+                && words.size() > 1
+                && words.option(1).equals("maint_notifications");
     }
 
     private void addNames(RequestActivity request, RedisCommand command, RedisReply reply) {
