@@ -90,11 +90,12 @@ final class RandomBlock {
     }
 
     /// Returns the text of a key in a string literal. In place of `z`, a key has an odd spelling.
+    /// It has no spaces, because they separate the words of commands and of OpenTofu's plans.
     private String key(int letter) {
         String key = letter == 'z'
                 ? new Boundaries(new Random(traits.getOrDefault(Trait.SIZE, 0))).text()
                 : Character.toString(letter);
-        return key.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
+        return key.replace(' ', '~').replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
     }
 
     private String attribute(int choice) {
