@@ -83,6 +83,7 @@ record ZooKeeperModel(long zxid, TreeModel tree, Map<Long, Long> attachments, Ma
             }
             case ZooKeeperRequest.Write write -> write(write, times, newZxid);
             case ZooKeeperRequest.DeleteDue _,
+                    ZooKeeperRequest.ForceRelease _,
                     ZooKeeperRequest.BeginImport _,
                     ZooKeeperRequest.CopyNodes _,
                     ZooKeeperRequest.ImportNodes _,
