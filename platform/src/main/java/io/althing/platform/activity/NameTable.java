@@ -18,7 +18,8 @@ final class NameTable {
     @Limit(
             of = "names of one kind that the record of use keeps for one client",
             per = Limit.Per.CONNECTION,
-            beyond = "the oldest are summed up by prefix")
+            beyond = "the oldest are summed up by prefix",
+            harmless = "a view still says that the client may have used such a name")
     static final int NAMES_MAX = 4_096;
 
     /// The first summaries are for the parents of names, and the others for their first segments.

@@ -42,6 +42,7 @@ record Gap(String from, List<String> to, String reason) {
                             + " ctl.FileCommands$ServeFlagParser ctl.FileCommands$StartedMember ctl.FlagCommand"
                             + " ctl.HistoryCommands ctl.HistorySides"
                             + " ctl.InitCommand ctl.KeyFlags ctl.PointInTimeSnapshot ctl.ProductionPlan"
+                            + " ctl.PrometheusFiles"
                             + " ctl.ResetRootPasswordCommand ctl.SnapshotDecryptCommand ctl.SnapshotRestoreCommand"
                             + " ctl.SnapshotSaveCommand ctl.SnapshotStatusCommand ctl.TeamData",
                     SERVER,

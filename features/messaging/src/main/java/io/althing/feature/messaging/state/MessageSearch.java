@@ -3,7 +3,7 @@ package io.althing.feature.messaging.state;
 import static io.althing.feature.messaging.state.entry.MessagingTables.BY_KEY;
 import static io.althing.feature.messaging.state.entry.MessagingTables.ID_HASHES;
 
-import io.althing.feature.messaging.state.entry.DelayedMessages;
+import io.althing.feature.messaging.state.entry.DelayedMessageReader;
 import io.althing.feature.messaging.state.entry.QueueEnd;
 import io.althing.feature.messaging.state.model.MessageQuery;
 import io.althing.feature.messaging.state.model.Position;
@@ -154,7 +154,7 @@ public final class MessageSearch {
     }
 
     /// Returns the delayed messages of a topic, and refuses the request if the topic does not exist.
-    public static DelayedMessages delayed(MessagingReader reader, String topic) {
-        return new DelayedMessages(reader.keys, reader.requireTopic(topic).name(), reader.createRevision(topic));
+    public static DelayedMessageReader delayed(MessagingReader reader, String topic) {
+        return new DelayedMessageReader(reader.keys, reader.requireTopic(topic).name(), reader.createRevision(topic));
     }
 }

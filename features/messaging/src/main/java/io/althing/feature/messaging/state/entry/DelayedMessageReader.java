@@ -10,7 +10,7 @@ import io.althing.store.module.KeyspaceView;
 ///
 /// @param createRevision the revision that created the topic. The messages of an earlier topic with
 ///     the same name are left out, because they are never delivered
-public record DelayedMessages(KeyspaceView keys, String topic, long createRevision) {
+public record DelayedMessageReader(KeyspaceView keys, String topic, long createRevision) {
     public Page<ScheduledKey, ScheduledMessage> page(String token, int limit) {
         return MessagingTables.SCHEDULED
                 .all()
