@@ -41,8 +41,18 @@ final class LockShowCommand extends ClusterCommand {
             own.ifPresent(this::show);
         } else if (found.isEmpty()) {
             commonOptions.print(name + " is not held");
-            commonOptions.printNote("a lock that you may not read also appears as not held");
+            if (mayLackPermissions()) {
+                commonOptions.printNote("a lock that you may not read also appears as not held");
+            }
         }
+    }
+
+    /// Without a login, the command gets this far only while authentication is off.
+    private boolean mayLackPermissions() {
+        String user = commonOptions.userName();
+        return user.isEmpty()
+                ? !commonOptions.bearerToken().isEmpty() || commonOptions.certificate() != null
+                : !user.equals("root");
     }
 
     private HeldResource resource(Althing althing, ResourceKind kind) {
