@@ -22,8 +22,8 @@ import java.util.concurrent.CompletionStage;
 /// [#close].
 public interface Protocol extends MetricsSource, AutoCloseable {
     /// Returns the gRPC services to serve on the client port. Wrap them with
-    /// [ProtocolContext#intercept], which authenticates callers. Their handlers run on the event
-    /// loop that all clients share, and must not block.
+    /// [ProtocolContext#intercept], which authenticates callers. Their handlers run on several event
+    /// loops, so they must be thread-safe, and must not block.
     default List<ServerServiceDefinition> services() {
         return List.of();
     }
@@ -63,6 +63,16 @@ public interface Protocol extends MetricsSource, AutoCloseable {
     /// Returns the UDP ports that this protocol serves.
     default List<UdpEndpoint> udpEndpoints() {
         return List.of();
+    }
+
+    /// Returns whether the connections of this protocol's own ports may be served by several event
+    /// loops at the same time. By default they all run on one loop, so their handlers can share state
+    /// without locks. Return true only if everything that two connections share is thread-safe.
+    ///
+    /// Each protocol can have another loop. So the objects of features and of the platform, and the
+    /// handlers of [#services] and [#httpRoutes], must always be thread-safe.
+    default boolean isParallel() {
+        return false;
     }
 
     /// Returns how many requests the cluster has failed to serve where only the protocol's own

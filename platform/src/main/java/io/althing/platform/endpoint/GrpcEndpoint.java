@@ -12,7 +12,7 @@ import java.util.List;
 /// `Member.isCaughtUp`.
 ///
 /// @param listen the module's setting that holds the URLs to listen on
-/// @param services the services; their handlers run on the event loop that all clients share, and
+/// @param services the services; their handlers run on an event loop that many clients share, and
 ///     must not block
 /// @param connections is notified on the event loop when a connection opens and closes. Attributes
 ///     that it adds are visible to all calls on the connection

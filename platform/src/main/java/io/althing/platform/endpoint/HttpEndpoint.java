@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 /// @param listen the module's setting that holds the URLs to listen on
 /// @param bodyBytesMax the maximum size of a request body. A larger request gets the status 413,
 ///     and its connection is closed
-/// @param handler handles each request, and may respond later. It runs on the event loop that all
+/// @param handler handles each request, and may respond later. It runs on an event loop that many
 ///     clients share, and must not block
 /// @param routes the routes that the handler serves, from its [HttpRouter]
 /// @param needsTls whether clients of `tcp://` ports can use TLS even if the operator has

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 ///     as `/health`, and those of JSON routes, such as `/v3`, are not allowed
 /// @param access who may use the route. This record only declares it; `TokenCallers.route` creates
 ///     a route that enforces it
-/// @param handler handles each request, and may respond later. It runs on the event loop that all
+/// @param handler handles each request, and may respond later. It runs on an event loop that many
 ///     clients share, and must not block
 /// @param bodyBytesMax the maximum size of a body, if this route needs more than the port's general
 ///     limit; otherwise 0

@@ -18,7 +18,7 @@ import java.util.function.Function;
 /// @param listen the module's setting that holds the URLs to listen on
 /// @param handlers creates the Netty handlers for each connection, in the order in which they
 ///     receive data, so codecs come first. `channelActive` is called when the connection is ready,
-///     with TLS after the handshake. Handlers run on the event loop that all clients share, and
+///     with TLS after the handshake. Handlers run on an event loop that many clients share, and
 ///     must not block. An exception that they do not catch closes the connection
 /// @param detectsTls whether clients may use TLS on a `tcp://` port too, if this member has a
 ///     certificate for clients. This works only for protocols in which the client sends first

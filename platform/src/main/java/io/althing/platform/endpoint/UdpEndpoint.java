@@ -11,5 +11,5 @@ import java.util.function.Supplier;
 ///
 /// @param listen the module's setting that holds the URLs to listen on
 /// @param handlers creates the handler for each port, which receives Netty's `DatagramPacket`s. It
-///     runs on the event loop that all clients share, and must not block
+///     runs on an event loop that many clients share, and must not block
 public record UdpEndpoint(ProtocolSetting<List<ListenUrl>> listen, Supplier<ChannelHandler> handlers) {}

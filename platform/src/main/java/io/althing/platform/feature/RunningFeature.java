@@ -26,8 +26,8 @@ public interface RunningFeature extends MetricsSource, AutoCloseable {
 
     /// Returns the feature's part of the native API: gRPC services that are generated from `.proto`
     /// files. Each method must declare its permission there with the option `althing.v1.method`. It
-    /// is served as JSON too. Callers are authenticated before a handler runs. Handlers run on the
-    /// event loop that all clients share, and must not block.
+    /// is served as JSON too. Callers are authenticated before a handler runs. Handlers run on an
+    /// event loop that many clients share, and must not block.
     default List<BindableService> nativeServices() {
         return List.of();
     }

@@ -31,7 +31,7 @@ final class AotTraining {
 
     private AotTraining() {}
 
-    /// Starts three members, sends them requests, and stops them.
+    /// Starts the members, sends them requests, and stops them.
     ///
     /// @param caches the path of the AOT cache to write for `ctl`; an empty list if `ctl` gets no
     ///     cache
@@ -43,14 +43,14 @@ final class AotTraining {
             List<ServerConfig> configs = configs(directory);
             LogSetup.configure(configs.getFirst().logs(), "train", () -> 0);
             for (ServerConfig config : configs) {
-                servers.add(AlthingServer.start(config, (reason, cause) -> {
-                    throw new IllegalStateException(reason, cause);
-                }));
+                servers.add(start(config));
             }
             exercise(servers.stream()
                     .map(server -> address(server.clientAddresses().getFirst()))
                     .toList());
-            useEachProtocol(servers.getFirst());
+            // The protocols get a cluster of their own, in which their member is the leader.
+            servers.add(start(configWithProtocols(directory)));
+            useEachProtocol(servers.getLast());
             for (String cache : caches) {
                 CtlTraining.record(
                         cache, address(servers.getFirst().clientAddresses().getFirst()));
@@ -63,6 +63,12 @@ final class AotTraining {
             Thread.currentThread().interrupt();
             throw new MemberStartException("training was interrupted", e);
         }
+    }
+
+    private static AlthingServer start(ServerConfig config) throws MemberStartException {
+        return AlthingServer.start(config, (reason, cause) -> {
+            throw new IllegalStateException(reason, cause);
+        });
     }
 
     private static String address(InetSocketAddress address) {
@@ -78,22 +84,31 @@ final class AotTraining {
         }
         List<ServerConfig> configs = new ArrayList<>();
         for (int i = 0; i < MEMBERS; i++) {
-            List<String> flags = new ArrayList<>(List.of(
+            configs.add(ServerConfig.of(List.of(
                     "--name=train" + i,
                     "--data-dir=" + directory.resolve("data" + i),
                     "--initial-cluster=" + String.join(",", cluster),
                     "--listen-client-urls=http://127.0.0.1:0",
                     "--listen-peer-urls=" + peers.get(i),
-                    "--initial-advertise-peer-urls=" + peers.get(i)));
-            if (i == 0) {
-                flags.add("--protocols=all");
-                listenFlags()
-                        .forEach(flag -> flags.add("--" + flag.name() + "="
-                                + flag.setting().defaultValue().replaceFirst("\\d+$", "0")));
-            }
-            configs.add(ServerConfig.of(flags));
+                    "--initial-advertise-peer-urls=" + peers.get(i))));
         }
         return configs;
+    }
+
+    private static ServerConfig configWithProtocols(Path directory) throws IOException, UsageException {
+        String peer = "http://127.0.0.1:" + freePorts().getFirst();
+        List<String> flags = new ArrayList<>(List.of(
+                "--name=protocols",
+                "--data-dir=" + directory.resolve("protocols"),
+                "--initial-cluster=protocols=" + peer,
+                "--listen-client-urls=http://127.0.0.1:0",
+                "--listen-peer-urls=" + peer,
+                "--initial-advertise-peer-urls=" + peer,
+                "--protocols=all"));
+        for (var flag : listenFlags()) {
+            flags.add("--" + flag.name() + "=" + flag.setting().defaultValue().replaceFirst("\\d+$", "0"));
+        }
+        return ServerConfig.of(flags);
     }
 
     private static List<ProtocolFlags.Flag> listenFlags() {
@@ -102,13 +117,17 @@ final class AotTraining {
                 .toList();
     }
 
-    private static void useEachProtocol(AlthingServer server) throws IOException {
+    private static void useEachProtocol(AlthingServer server)
+            throws MemberStartException, IOException, InterruptedException {
+        WaitReadyCommand.await(
+                new EndpointOptions(List.of(address(server.clientAddresses().getFirst())), READY, null));
         for (FirstRequests.Request request : FirstRequests.ALL) {
             List<InetSocketAddress> addresses =
                     request.flag().isEmpty() ? server.clientAddresses() : server.protocolAddresses(request.protocol());
             // A protocol's ports for UDP and gRPC follow that for TCP.
             request.send(addresses.getFirst().getPort());
         }
+        new TrainingRequests(server).send();
     }
 
     @SuppressWarnings("AddressSelection") // The host is a literal loopback address.

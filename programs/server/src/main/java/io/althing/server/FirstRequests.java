@@ -1,12 +1,12 @@
 package io.althing.server;
 
+import static io.althing.server.TrainingConnection.framed;
+import static io.althing.server.TrainingConnection.hex;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.nio.ByteBuffer;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -87,19 +87,5 @@ public final class FirstRequests {
     private static Request http(String protocol, String flag, String target, String body) {
         String head = target + " HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Length: " + body.length();
         return new Request(protocol, flag, head + "\r\n\r\n" + body, HTTP_RESPONSE);
-    }
-
-    private static String hex(String digits) {
-        return new String(HexFormat.of().parseHex(digits), ISO_8859_1);
-    }
-
-    /// Puts the length in front of a message, in four bytes.
-    private static String framed(String message) {
-        return new String(
-                        ByteBuffer.allocate(Integer.BYTES)
-                                .putInt(message.length())
-                                .array(),
-                        ISO_8859_1)
-                + message;
     }
 }

@@ -1,13 +1,20 @@
 package io.althing.server;
 
 import io.althing.client.Althing;
+import io.althing.client.config.ConfigAdmin;
+import io.althing.client.config.ConfigFile;
+import io.althing.client.config.ConfigName;
+import io.althing.client.config.ConfigOptions;
 import io.althing.client.coordination.Grant;
+import io.althing.client.discovery.InstanceOptions;
 import io.althing.client.keys.TransactOptions;
 import io.althing.client.kv.Bytes;
 import io.althing.client.kv.Get;
 import io.althing.client.kv.KeyValue;
 import io.althing.client.kv.Keys;
 import io.althing.client.kv.Kv;
+import io.althing.client.messaging.NewMessage;
+import io.althing.client.messaging.TopicSettings;
 import io.althing.client.watch.Watch;
 import io.althing.client.watch.Watcher;
 import io.althing.node.MemberStartException;
@@ -15,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -37,6 +45,7 @@ record TrainingLoad(Althing althing) {
                 TrainingLoad trainingLoad = new TrainingLoad(clients.get(i % clients.size()));
                 all.add(users.submit(() -> trainingLoad.work(user)));
             }
+            all.add(users.submit(new TrainingLoad(clients.getFirst())::useFeatures));
             for (Future<?> each : all) {
                 each.get();
             }
@@ -61,6 +70,30 @@ record TrainingLoad(Althing althing) {
                     occasionalRequests(kv, prefix, i);
                 }
             }
+        }
+    }
+
+    private void useFeatures() {
+        var received = new CompletableFuture<Object>();
+        althing.messagingAdmin().create(TopicSettings.of("train")).await();
+        try (var _ = althing.topic("train").subscribe("train", received::complete)) {
+            // A new group may begin after the messages that were published before it.
+            while (!received.isDone()) {
+                althing.topic("train").publish(NewMessage.of(new byte[1])).await();
+            }
+        }
+        try (var view = althing.services().subscribe("train")) {
+            view.started().await();
+            althing.serviceAdmin()
+                    .register(InstanceOptions.of("train", "127.0.0.1", 1))
+                    .await();
+        }
+        var name = ConfigName.of("train", "train");
+        var release = List.of(new ConfigAdmin.Publication(
+                name, new ConfigFile(ConfigFile.Format.PROPERTIES, "a=b"), ConfigAdmin.ANY));
+        althing.configAdmin().publish(release, "train").await();
+        try (var view = althing.configs().subscribe(name, ConfigFile::items, ConfigOptions.defaults())) {
+            view.started().await();
         }
     }
 

@@ -94,6 +94,8 @@ class BenchTest {
                 "--members 1",
                 Benchmarks.all().stream()
                         .filter(load -> !REPLICATED.contains(load.name()) && MixedLoad.rate(load.name()) == 0)
+                        // This load needs a new member; see FirstRequestClassesTest.
+                        .filter(load -> !load.name().equals("first-requests"))
                         .sorted(Comparator.comparing(load -> load.name().equals("flood"))));
     }
 

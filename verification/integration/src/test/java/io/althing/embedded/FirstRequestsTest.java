@@ -3,6 +3,7 @@ package io.althing.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.server.FirstRequests;
+import io.althing.server.TrainingRequests;
 import io.althing.server.config.ProtocolFlags;
 import io.althing.testkit.TestCluster;
 import java.io.IOException;
@@ -23,6 +24,7 @@ class FirstRequestsTest {
                 request.send(
                         request.flag().isEmpty() ? cluster.clientPort(0) : cluster.protocolPort(0, request.flag()));
             }
+            new TrainingRequests(cluster.server(0)).send();
         }
     }
 

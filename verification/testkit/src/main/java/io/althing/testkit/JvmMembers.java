@@ -7,6 +7,7 @@ import io.althing.raft.membership.MemberId;
 import io.althing.server.AlthingServer;
 import io.althing.server.config.ServerConfig;
 import io.althing.server.config.UsageException;
+import io.althing.server.limit.ClientLoops;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.testkit.process.Polling;
 import java.lang.management.GarbageCollectorMXBean;
@@ -44,6 +45,11 @@ final class JvmMembers implements ClusterMembers {
         StartFailure(int member, MemberStartException cause) {
             super("member " + member + " cannot start: " + cause.getMessage(), cause);
         }
+    }
+
+    static {
+        // Members have several event loops in tests, also on a machine with two cores.
+        System.getProperties().putIfAbsent(ClientLoops.COUNT_PROPERTY, "2");
     }
 
     JvmMembers(int size) {

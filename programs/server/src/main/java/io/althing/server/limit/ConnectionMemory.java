@@ -66,6 +66,13 @@ public final class ConnectionMemory {
             pool.countRefusal();
             close(connection, "it holds more memory than one connection may");
         }
+        if (pool.heldBytes() > pool.bytesMax()) {
+            closeUntilWithinLimit(pool);
+        }
+    }
+
+    /// Is synchronized, so that two event loops do not each close a connection for the same excess.
+    private synchronized void closeUntilWithinLimit(MemoryPool pool) {
         while (pool.heldBytes() > pool.bytesMax()) {
             long nowNanos = System.nanoTime();
             var costliest = connectionsOfLargestUser(pool).stream()

@@ -3,7 +3,6 @@ package io.althing.server.listener;
 import io.althing.node.Member;
 import io.althing.node.environment.Peer;
 import io.althing.node.maintenance.DiskSpaceMonitor;
-import io.althing.node.metrics.EventLoopGuard;
 import io.althing.node.transport.NettyChannels;
 import io.althing.node.transport.NettyPeerNetwork;
 import io.althing.platform.ProtocolContext;
@@ -24,6 +23,7 @@ import io.althing.server.config.ServerConfig;
 import io.althing.server.config.StandbyOptions;
 import io.althing.server.console.ClusterOverview;
 import io.althing.server.console.ConsoleHandler;
+import io.althing.server.limit.ClientLoops;
 import io.althing.server.limit.ConnectionLimits;
 import io.althing.server.limit.ConnectionMemory;
 import io.althing.server.limit.InboundBudget;
@@ -41,8 +41,6 @@ import io.althing.server.tls.ClientTls;
 import io.althing.store.memory.HeapShare;
 import io.grpc.Server;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -69,7 +67,7 @@ public final class ClientListener implements AutoCloseable {
     private static final long DRAIN_MILLIS = 500;
     private static final long STOP_MILLIS = 2_000;
 
-    private final EventLoopGroup loops;
+    private final ClientLoops loops;
     private final ConnectionLimits connectionLimits;
     private final @Nullable ClientTls tls;
     private final OptionalTls optionalTls;
@@ -91,11 +89,7 @@ public final class ClientListener implements AutoCloseable {
     private boolean detectsTls;
 
     private ClientListener(
-            EventLoopGroup loops,
-            @Nullable ClientTls tls,
-            @Nullable Tracing tracing,
-            ServerConfig config,
-            Member member) {
+            ClientLoops loops, @Nullable ClientTls tls, @Nullable Tracing tracing, ServerConfig config, Member member) {
         this.httpRules = new HttpRules(config.browserRules(), () -> isAuthOn(member));
         this.loops = loops;
         this.tls = tls;
@@ -106,7 +100,6 @@ public final class ClientListener implements AutoCloseable {
         this.openPorts = new OpenPorts(config, () -> isAuthOn(member));
         this.slowStart = new SlowStart(member.condition().warmth(), System::nanoTime);
         this.protocolListener = new ProtocolListener(
-                loops,
                 tls,
                 optionalTls,
                 config.tls().isCertificateLogin(),
@@ -129,9 +122,7 @@ public final class ClientListener implements AutoCloseable {
             RunningProtocols protocols,
             DiskSpaceMonitor.Volumes volumes)
             throws IOException {
-        EventLoopGroup loops = new MultiThreadIoEventLoopGroup(
-                1, new DefaultThreadFactory("client-" + config.name(), true), NettyChannels.ioHandlerFactory());
-        loops.execute(() -> EventLoopGuard.install(member.metrics()));
+        var loops = new ClientLoops(config.name(), member.metrics());
         Tracing tracing =
                 config.tracing() == null ? null : Tracing.start(config.tracing(), member.metrics().writeLatencyMetrics);
         ClientListener listener = new ClientListener(loops, tls, tracing, config, member);
@@ -242,10 +233,11 @@ public final class ClientListener implements AutoCloseable {
             }
         });
         var budget = new InboundBudget(member.memory(HeapShare.INBOUND));
-        var ports = new GrpcPorts(config, loops, tls, connectionLimits, tracing, calls, budget, protocols, httpRules);
+        var ports = new GrpcPorts(config, tls, connectionLimits, tracing, calls, budget, protocols, httpRules);
         for (String url : config.urls().listenClient()) {
             Peer.Endpoint endpoint = Peer.Endpoint.of(url);
             servers.add(ports.open(
+                    loops.ofClientPort(),
                     endpoint.toString(),
                     NettyChannels.resolve(endpoint.address()),
                     endpoint.isEncrypted(),
@@ -260,11 +252,13 @@ public final class ClientListener implements AutoCloseable {
         for (String url : config.clients().metricsUrls()) {
             Peer.Endpoint endpoint = Peer.Endpoint.of(url);
             ClientTls shown = endpoint.isEncrypted() ? tls : null;
-            metrics.add(MetricsListener.open(loops, endpoint, http.onlyPages(), httpRules, monitors, shown));
+            metrics.add(
+                    MetricsListener.open(loops.ofClientPort(), endpoint, http.onlyPages(), httpRules, monitors, shown));
         }
         for (RunningProtocols.RunningProtocol protocol : protocols.all()) {
-            protocolListener.open(protocol, protocols);
-            protocolServers.put(protocol.name(), openGrpc(ports, protocols, protocol));
+            EventLoopGroup assigned = loops.assign(protocol.protocol());
+            protocolListener.open(protocol, assigned, protocols);
+            protocolServers.put(protocol.name(), openGrpc(ports, assigned, protocols, protocol));
         }
         closeConnectionsWhileRetired(member);
     }
@@ -283,16 +277,21 @@ public final class ClientListener implements AutoCloseable {
                         local -> !(local instanceof InetSocketAddress tcp) || clientPorts.contains(tcp.getPort()));
             }
         };
-        Background.scheduleWithFixedDelay(loops, round, 1, 1, TimeUnit.SECONDS);
+        Background.scheduleWithFixedDelay(loops.ofClientPort(), round, 1, 1, TimeUnit.SECONDS);
     }
 
     private List<Server> openGrpc(
-            GrpcPorts ports, RunningProtocols protocols, RunningProtocols.RunningProtocol protocol) throws IOException {
+            GrpcPorts ports,
+            EventLoopGroup assigned,
+            RunningProtocols protocols,
+            RunningProtocols.RunningProtocol protocol)
+            throws IOException {
         List<Server> opened = new ArrayList<>();
         for (GrpcEndpoint endpoint : protocol.grpcEndpoints()) {
             for (ListenUrl url : protocol.configured().settings().get(endpoint.listen())) {
                 detectsTls |= endpoint.detectsTls();
                 opened.add(ports.open(
+                        assigned,
                         url.toString(),
                         NettyChannels.resolve(url.address()),
                         url.isEncrypted(),
@@ -407,7 +406,7 @@ public final class ClientListener implements AutoCloseable {
     /// Stops the event loops of the connections. The member must be stopped first, because until
     /// then it sends responses, even to closed connections.
     public void stopEventLoops() {
-        loops.shutdownGracefully(0, STOP_MILLIS, TimeUnit.MILLISECONDS).awaitUninterruptibly();
+        loops.stop(STOP_MILLIS);
     }
 
     private void awaitTermination(long millis) {

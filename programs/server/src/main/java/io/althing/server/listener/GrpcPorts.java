@@ -37,7 +37,6 @@ import org.jspecify.annotations.Nullable;
 /// individual protocols.
 record GrpcPorts(
         ServerConfig config,
-        EventLoopGroup loops,
         @Nullable ClientTls tls,
         ConnectionLimits connectionLimits,
         @Nullable Tracing tracing,
@@ -73,6 +72,7 @@ record GrpcPorts(
     /// @param admitsHandshake returns whether a new gRPC connection may complete its handshake now
     /// @param http creates the handlers for HTTP/1.1 connections; null if the port serves only gRPC
     Server open(
+            EventLoopGroup loops,
             String url,
             SocketAddress address,
             boolean isEncrypted,

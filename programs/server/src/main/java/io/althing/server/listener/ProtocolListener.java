@@ -57,7 +57,6 @@ final class ProtocolListener {
             boolean detectsTls,
             boolean needsTls) {}
 
-    private final EventLoopGroup loops;
     private final @Nullable ClientTls tls;
     private final OptionalTls optionalTls;
     private final boolean isCertificateLogin;
@@ -74,7 +73,6 @@ final class ProtocolListener {
     /// @param isCertificateLogin whether a client's certificate logs the client in as the user that
     ///     it names
     ProtocolListener(
-            EventLoopGroup loops,
             @Nullable ClientTls tls,
             OptionalTls optionalTls,
             boolean isCertificateLogin,
@@ -83,7 +81,6 @@ final class ProtocolListener {
             HttpRules httpRules,
             OpenPorts openPorts) {
         this.openPorts = openPorts;
-        this.loops = loops;
         this.tls = tls;
         this.optionalTls = optionalTls;
         this.isCertificateLogin = isCertificateLogin;
@@ -93,7 +90,7 @@ final class ProtocolListener {
     }
 
     /// Binds all ports of a protocol, but does not accept connections yet.
-    void open(RunningProtocol running, RunningProtocols protocols) throws IOException {
+    void open(RunningProtocol running, EventLoopGroup loops, RunningProtocols protocols) throws IOException {
         ProtocolCounts counts = protocols.traffic().of(running.name());
         List<Channel> opened = ports.computeIfAbsent(running.name(), any -> new ArrayList<>());
         MemoryPool workMemory = protocols.context().member().memory(HeapShare.WORK);
@@ -101,7 +98,7 @@ final class ProtocolListener {
             ChannelGroup accepted = connections.computeIfAbsent(
                     running.name(), any -> new DefaultChannelGroup(GlobalEventExecutor.INSTANCE));
             for (ListenUrl url : running.configured().settings().get(endpoint.listen())) {
-                opened.add(listen(running, url, endpoint, accepted, protocols));
+                opened.add(listen(running, loops, url, endpoint, accepted, protocols));
                 openPorts.add(
                         running.configured(),
                         running.protocol(),
@@ -194,7 +191,12 @@ final class ProtocolListener {
     }
 
     private Channel listen(
-            RunningProtocol running, ListenUrl url, TcpPort endpoint, ChannelGroup accepted, RunningProtocols protocols)
+            RunningProtocol running,
+            EventLoopGroup loops,
+            ListenUrl url,
+            TcpPort endpoint,
+            ChannelGroup accepted,
+            RunningProtocols protocols)
             throws IOException {
         SocketAddress address = NettyChannels.resolve(url.address());
         ProtocolCounts counts = protocols.traffic().of(running.name());

@@ -56,6 +56,11 @@ final class ApolloProtocol implements Protocol {
     }
 
     @Override
+    public boolean isParallel() {
+        return true;
+    }
+
+    @Override
     public List<HttpEndpoint> httpEndpoints() {
         return List.of(new HttpEndpoint(ApolloProtocolModule.LISTEN_URLS, requestBytesMax, api::accept, api.routes()));
     }

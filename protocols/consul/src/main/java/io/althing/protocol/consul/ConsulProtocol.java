@@ -69,6 +69,11 @@ final class ConsulProtocol implements Protocol {
     }
 
     @Override
+    public boolean isParallel() {
+        return true;
+    }
+
+    @Override
     public List<HttpEndpoint> httpEndpoints() {
         return List.of(new HttpEndpoint(ConsulProtocolModule.LISTEN_URLS, requestBytesMax, api::accept, api.routes()));
     }

@@ -16,6 +16,11 @@ import java.util.Map;
 /// The running Redis protocol of one member. It sets up the handlers of client connections.
 record RedisProtocol(RedisEnvironment environment) implements Protocol {
     @Override
+    public boolean isParallel() {
+        return true;
+    }
+
+    @Override
     public List<TcpEndpoint> tcpEndpoints() {
         return List.of(new TcpEndpoint(RedisProtocolModule.LISTEN_URLS, this::handlers, true));
     }

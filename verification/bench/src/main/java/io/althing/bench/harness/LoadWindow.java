@@ -72,4 +72,9 @@ public final class LoadWindow {
                 .lower(prefix + "p50 ms", millis(50))
                 .lower(prefix + "p99 ms", millis(99));
     }
+
+    /// Returns the highest latency of the requests that have ended, or NaN if none has.
+    public synchronized double slowestMillis() {
+        return micros.getTotalCount() == 0 ? Double.NaN : micros.getMaxValue() / 1e3;
+    }
 }

@@ -9,6 +9,7 @@ import io.althing.testkit.process.ToolFlags;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The list of all loads. To add one, write a [Traffic] or a [Load], and name it here.
 public final class Benchmarks {
@@ -39,6 +40,7 @@ public final class Benchmarks {
         addKeys();
         addOtherTraffic();
         addScenarios();
+        addFirstRequests();
     }
 
     private Benchmarks() {}
@@ -126,6 +128,30 @@ public final class Benchmarks {
         addLarge("znodes", "zookeeper", 10_000_000, LargeItems::znodes);
         addLarge("messages", "sdk", 26_000_000, LargeItems::messages);
         addLarge("configmaps", "kubernetes", 2_000_000, LargeItems::configMaps);
+    }
+
+    private static void addFirstRequests() {
+        List<Benchmark> parts = Stream.of(
+                        "consul-put",
+                        "znode-write",
+                        "redis-lock",
+                        "nacos-publish",
+                        "apollo-read",
+                        "seata",
+                        "kubernetes",
+                        "messages",
+                        "lock",
+                        "registry")
+                .map(Benchmarks::named)
+                .toList();
+        new Group(
+                        "etcd sdk consul zookeeper redis nacos apollo seata kubernetes",
+                        "",
+                        "--members 1 --outstanding 32 --rate 500 --warm-up 20")
+                .load(
+                        "first-requests",
+                        "the slowest put beside each protocol's first requests",
+                        new FirstRequestsLoad(parts));
     }
 
     private static void addLarge(String items, String protocol, int count, LargeDataLoad.Kind kind) {

@@ -38,6 +38,8 @@ public final class ChildProgram {
     /// JVM options that save CPU time in short runs: use only the C1 compiler, generate no code for
     /// reflection, and map the cache of classes where its pointers fit.
     static final List<String> SHORT_RUN = List.of(
+            // Members have several event loops in tests, also on a machine with two cores.
+            "-Dalthing.eventLoops=2",
             "-XX:TieredStopAtLevel=1",
             "-Djdk.reflect.useNativeAccessorOnly=true",
             "-XX:+UnlockDiagnosticVMOptions",

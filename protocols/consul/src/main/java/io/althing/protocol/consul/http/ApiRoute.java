@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 ///
 /// @param isRenewal whether requests count as renewals for the rate limits; see
 ///     [io.althing.platform.usage.ClientMeter#markRenewal]
-/// @param handler handles a request. It runs on the event loop that all clients share, and must not
+/// @param handler handles a request. It runs on an event loop that many clients share, and must not
 ///     block. It must respond, now or later, or throw an [ApiException]
 public record ApiRoute(String method, String pattern, RouteAccess access, boolean isRenewal, Consumer<ApiCall> handler)
         implements RoutePattern {

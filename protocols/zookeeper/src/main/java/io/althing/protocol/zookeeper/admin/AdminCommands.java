@@ -66,13 +66,18 @@ public record AdminCommands(ConnectionEnvironment environment, TextCommands text
             // ZooKeeper sends this error with the status 200.
             respond(http, HttpResponseStatus.OK, Map.of("command", name, "error", ServerFigures.NOT_SERVING));
         } else {
-            Background.logFailure(values(name).whenComplete((found, failure) -> {
-                var values = new LinkedHashMap<String, @Nullable Object>();
-                values.put("command", name);
-                values.put("error", failure == null ? null : RequestErrors.plainText(RequestErrors.of(failure)));
-                values.putAll(failure == null ? found : Map.of());
-                respond(http, HttpResponseStatus.OK, values);
-            }));
+            // The client port has other event loops than the connections whose state is read.
+            Background.logFailure(environment
+                    .eventLoop()
+                    .read(() -> values(name))
+                    .whenComplete((found, failure) -> {
+                        var values = new LinkedHashMap<String, @Nullable Object>();
+                        values.put("command", name);
+                        values.put(
+                                "error", failure == null ? null : RequestErrors.plainText(RequestErrors.of(failure)));
+                        values.putAll(failure == null ? found : Map.of());
+                        respond(http, HttpResponseStatus.OK, values);
+                    }));
         }
     }
 

@@ -169,6 +169,7 @@ public final class ConnectionRegistry implements AutoCloseable {
     }
 
     public List<ConnectionState> states() {
+        eventLoop.requireCurrent();
         return bySession.values().stream().map(SessionConnection::state).toList();
     }
 
