@@ -6,9 +6,11 @@ import io.althing.testkit.process.ServerProcesses;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The servers that a load uses.
@@ -61,6 +63,13 @@ public record BenchCluster(
             }
         });
         return member.get() % processes.size();
+    }
+
+    /// Returns the usage of all threads of the servers since their start.
+    ThreadUsage threadUsage() throws IOException {
+        return ThreadUsage.of(IntStream.range(0, processes.size())
+                .mapToObj(i -> Path.of("/proc", Long.toString(processes.process(i).pid())))
+                .toList());
     }
 
     /// Returns the sum of the resources that the servers have used since their start.

@@ -15,6 +15,7 @@ public enum LoadSetting {
     SECONDS(10, 0.1, 86_400, "length of the measurement"),
     THEN_RATE(0, 0, 1e7, "requests a second in a second phase"),
     SETTLE(0, 0, 3_600, "seconds before the second phase and the final memory are measured"),
+    THREADS(0, 0, 100, "kinds of thread whose wake-ups and CPU time are listed"),
     TIMES(3, 1, 10_000, "repetitions of a kill");
 
     final double byDefault;

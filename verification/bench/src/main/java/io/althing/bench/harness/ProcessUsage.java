@@ -54,7 +54,7 @@ public record ProcessUsage(long cpuNanos, long compilerNanos, long residentBytes
         return (Long.parseLong(fields[USER_TICKS]) + Long.parseLong(fields[SYSTEM_TICKS])) * TICK_NANOS;
     }
 
-    private static long figure(Path file, String name) throws IOException {
+    static long figure(Path file, String name) throws IOException {
         for (String line : Files.readAllLines(file)) {
             if (line.startsWith(name)) {
                 return Long.parseLong(line.substring(name.length()).strip().split(" ", 2)[0]);

@@ -5,6 +5,7 @@ import static io.althing.bench.harness.LoadSetting.RATE;
 import static io.althing.bench.harness.LoadSetting.SECONDS;
 import static io.althing.bench.harness.LoadSetting.SETTLE;
 import static io.althing.bench.harness.LoadSetting.THEN_RATE;
+import static io.althing.bench.harness.LoadSetting.THREADS;
 import static io.althing.bench.harness.LoadSetting.WARM_UP;
 
 import io.althing.testkit.load.LoadDriver.Request;
@@ -20,12 +21,23 @@ public final class TrafficPhases {
     /// The length of the second phase as a part of `--seconds`.
     public static final double SECOND_PHASE = 0.75;
 
-    private record Period(List<LoadWindow> windows, ProcessUsage used, double seconds) {
+    private record Period(List<LoadWindow> windows, ProcessUsage used, ThreadUsage threads, double seconds) {
         static Period of(Turn turn, List<LoadMeter> meters, double seconds) throws IOException {
+            ThreadUsage threadsBefore = turn.cluster().threadUsage();
             ProcessUsage before = turn.cluster().usage();
             long fromNanos = System.nanoTime();
             List<LoadWindow> windows = LoadMeter.measure(meters, seconds);
-            return new Period(windows, turn.cluster().usage().since(before), Turn.secondsSince(fromNanos));
+            ProcessUsage used = turn.cluster().usage().since(before);
+            double length = Turn.secondsSince(fromNanos);
+            return new Period(windows, used, turn.cluster().threadUsage().since(threadsBefore), length);
+        }
+
+        /// Adds the figures of the threads, if `--threads` asks for them.
+        void addThreads(Turn turn) {
+            if (turn.count(THREADS) > 0 && hasProcesses(turn)) {
+                long requests = windows.stream().mapToLong(LoadWindow::successes).sum();
+                threads.addTo(turn.figures(), requests, turn.count(THREADS));
+            }
         }
 
         double perRequest(long total) {
@@ -63,6 +75,7 @@ public final class TrafficPhases {
             failures += atFixedRates(
                     turn, Map.of("fixed ", new LoadMeter(turn, request, turn.count(OUTSTANDING), turn.get(THEN_RATE))));
         } else {
+            warm.addThreads(turn);
             Turn.pause(turn.get(SETTLE));
         }
         addMemory(turn, "");
@@ -89,6 +102,7 @@ public final class TrafficPhases {
                     .note("compiler cores", compiling)
                     .note("servers", turn.cluster().processes().size());
         }
+        period.addThreads(turn);
         return failures;
     }
 
