@@ -103,7 +103,15 @@ final class LeaderState implements RoleState {
     /// The highest index that is durable at a majority, or at both majorities of a joint
     /// configuration.
     long reachedIndex() {
-        ToLongFunction<MemberId> match = this::matchIndex;
+        return reachedIndex(this::matchIndex);
+    }
+
+    /// Returns whether the leader's own writes could commit an entry without a further reply.
+    boolean awaitsOwnWrites() {
+        return reachedIndex(id -> id.equals(self) ? log.lastIndex() : matchIndex(id)) > log.durableIndex();
+    }
+
+    private long reachedIndex(ToLongFunction<MemberId> match) {
         Configuration configuration = log.configuration();
         return Math.min(
                 Quorum.majorityIndex(configuration.voters(), match),

@@ -340,6 +340,17 @@ public final class Raft {
         return raftState.electionDeadlineNanos;
     }
 
+    /// Returns whether the next [RaftInput.Persisted] is needed at once. If not, it may wait until
+    /// just before the next other input. A follower's replies do not wait for it, and a leader can
+    /// commit nothing before a follower has replied.
+    public boolean awaitsOwnWrites() {
+        if (raftState.role() instanceof LeaderState leaderState) {
+            return leaderState.awaitsOwnWrites();
+        }
+        return raftState.role() instanceof RoleState.Candidate
+                || raftState.log.commitIndex() > raftState.log.durableIndex();
+    }
+
     /// Returns the size of the log entries in memory. Another thread may call this for a metric,
     /// and then gets a recent value.
     public long entryBytes() {

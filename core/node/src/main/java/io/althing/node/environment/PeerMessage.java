@@ -111,6 +111,10 @@ public sealed interface PeerMessage {
             long nonce, long echo, boolean wantsReply, RunPromise own, RunPromise remembered, Standing standing)
             implements PeerMessage {}
 
+    /// Tells the leader whether it may announce commits to the sender a little later: see
+    /// [io.althing.node.commit.CommitNotices]. It needs feature level 3.
+    record CommitDelay(boolean isAllowed) implements PeerMessage {}
+
     /// Requests a [SkipReport] for a step of the log.
     record SkipQuery(ApplyStep step) implements PeerMessage {}
 
@@ -203,7 +207,7 @@ public sealed interface PeerMessage {
             case StateHashReport _, StateHashReply _ -> false;
             case ClockQuery _, ClockReport _ -> false;
             case DiskQuery _, DiskReport _, SkipQuery _, SkipReport _ -> false;
-            case WarmthReport _, PromiseReport _ -> false;
+            case WarmthReport _, PromiseReport _, CommitDelay _ -> false;
         };
     }
 }

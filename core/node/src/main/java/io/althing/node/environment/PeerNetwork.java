@@ -1,5 +1,6 @@
 package io.althing.node.environment;
 
+import io.althing.raft.RaftMessage;
 import io.althing.raft.membership.MemberId;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,12 @@ public interface PeerNetwork extends AutoCloseable {
 
     /// Sends a message. It is dropped if the peer is unreachable or its queue is full.
     void send(MemberId to, PeerMessage message);
+
+    /// Works like [#send], but writes the reply on the caller's thread if it can, so that the
+    /// network's thread need not wake. Each call may cost a system call.
+    default void sendDirectly(MemberId to, RaftMessage.AppendReply reply) {
+        send(to, new PeerMessage.Consensus(reply));
+    }
 
     /// Finds out which clusters run at these peer URLs. Calls back within a few seconds, on any
     /// thread, with the cluster id of each URL that responded.

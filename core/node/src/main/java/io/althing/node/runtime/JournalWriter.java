@@ -9,6 +9,7 @@ import io.althing.node.metrics.JournalSyncEvent;
 import io.althing.node.metrics.NodeMetrics;
 import io.althing.raft.HardState;
 import io.althing.raft.RaftEffect;
+import io.althing.raft.RaftMessage;
 import io.althing.raft.log.LogEntry;
 import java.util.ArrayList;
 import java.util.List;
@@ -150,7 +151,12 @@ final class JournalWriter implements DiskHealthMonitor.JournalProgress {
 
     private void sendDurableMessages() {
         for (RaftEffect.Send send : whenDurable) {
-            environment.peerNetwork().send(send.to(), new PeerMessage.Consensus(send.raftMessage()));
+            // Several messages are cheaper on the network's thread, which writes them with one system call.
+            if (whenDurable.size() == 1 && send.raftMessage() instanceof RaftMessage.AppendReply reply) {
+                environment.peerNetwork().sendDirectly(send.to(), reply);
+            } else {
+                environment.peerNetwork().send(send.to(), new PeerMessage.Consensus(send.raftMessage()));
+            }
         }
         whenDurable.clear();
         durableSequence = lastSequence;

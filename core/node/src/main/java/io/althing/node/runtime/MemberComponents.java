@@ -112,8 +112,7 @@ final class MemberComponents {
                 steadyClock::refused);
         this.streams = new PeerStreams(core::post, environment.peerNetwork()::send, incarnation);
         JournalSyncTimes syncs = new JournalSyncTimes();
-        this.journalWriter = new JournalWriter(
-                journal, environment, syncs, sequence -> core.postInput(new RaftInput.Persisted(sequence)));
+        this.journalWriter = new JournalWriter(journal, environment, syncs, core::notifyPersisted);
         this.leases = new LeaseManager(
                 environment,
                 new LeaseDependencies(member, core, environment.peerNetwork()),
@@ -232,6 +231,7 @@ final class MemberComponents {
                 environment,
                 this::sendToLeader,
                 this::stopAsRemoved);
+        store.watches().whenOpened(periodicTasks.commitDemand::raise);
         environment.core().execute(() -> {
             periodicTasks.withPromises(PromiseCheck::start);
             environment.peerNetwork().start(directory.identity().directory(), peerEventHandler);

@@ -98,6 +98,7 @@ final class PeerEventHandler implements PeerListener {
                 core.post(() -> core.receivedBatches.received(from, bulk, core.bulkAdmission));
             case PeerMessage.ForwardRefused(var term, var batchId) ->
                 core.post(() -> core.writeQueue.refused(term, batchId));
+            case PeerMessage.CommitDelay(var isAllowed) -> core.post(() -> core.onCommitDelay(from, isAllowed));
             case PeerMessage.KeepAlive request -> leases.onKeepAlive(from, request);
             case PeerMessage.LeaseQuery query -> leases.onLeaseQuery(from, query);
             case PeerMessage.KeepAliveReply reply -> leases.answered(reply.requestId(), reply);
@@ -167,6 +168,8 @@ final class PeerEventHandler implements PeerListener {
     public void accepted(MemberId peer, UUID directory) {
         clusterMembership.accepted(peer, directory);
         tellPromiseCheck(check -> check.accepted(peer));
+        // The peer may have restarted, or its last message may be lost.
+        core.post(() -> core.commitNotices.withdraw(peer));
     }
 
     @Override

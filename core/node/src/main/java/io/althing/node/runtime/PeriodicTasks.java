@@ -2,6 +2,7 @@ package io.althing.node.runtime;
 
 import io.althing.node.Member;
 import io.althing.node.MemberOptions;
+import io.althing.node.commit.CommitDemand;
 import io.althing.node.condition.Warmth;
 import io.althing.node.environment.Environment;
 import io.althing.node.maintenance.DiskHealthMonitor;
@@ -21,6 +22,7 @@ import io.althing.node.recovery.SkippedCommands;
 import io.althing.raft.Raft;
 import io.althing.raft.RaftInput;
 import io.althing.raft.membership.MemberId;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.cluster.MembershipState;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +38,7 @@ final class PeriodicTasks {
     final FeatureGate gate;
     final SkipAgreement skips;
     final WarmUpMonitor warmUp;
+    final CommitDemand commitDemand;
 
     /// Null only in the simulator: see [MemberOptions.StateCheck].
     final @Nullable PromiseCheck promises;
@@ -89,11 +92,27 @@ final class PeriodicTasks {
                 options.stateCheck().checksInitialState());
         this.skips = new SkipAgreement(raft, environment, skipped, states, host);
         this.warmUp = new WarmUpMonitor(raft, member, core::step, environment, options);
+        this.commitDemand = newCommitDemand(core, member, environment);
         var promiseHost = new PromiseHost(core, journal, clusterMembership, member);
         this.promises = options.stateCheck().checksPromises()
                 ? new PromiseCheck(raft, environment, directory, promiseHost, incarnation, electionNanos)
                 : null;
         core.readIndexQueue.holdUnless(states::isTrusted);
+    }
+
+    private static CommitDemand newCommitDemand(RaftLoop core, Member member, Environment environment) {
+        return new CommitDemand(
+                core::post,
+                () -> core.status().commitIndex(),
+                () -> member.store().membership().featureLevel() < FeatureLevel.THIRD
+                        || member.watches().watcherCount() > 0
+                        || core.readIndexQueue.isAwaited(),
+                message -> {
+                    if (!core.leadership().isSelf() && core.leadership().leader() instanceof MemberId leader) {
+                        environment.peerNetwork().send(leader, message);
+                    }
+                },
+                environment.monotonicClock().nanoTime());
     }
 
     void tick(long nowNanos) {
@@ -106,6 +125,7 @@ final class PeriodicTasks {
         health.tick(nowNanos);
         skips.tick(nowNanos);
         warmUp.tick(nowNanos);
+        commitDemand.tick(nowNanos);
         withPromises(check -> check.tick(nowNanos));
     }
 

@@ -1,6 +1,7 @@
 package io.althing.node.runtime;
 
 import io.althing.node.LeaderInfo;
+import io.althing.node.commit.CommitNotices;
 import io.althing.node.environment.BatchingQueue;
 import io.althing.node.environment.Cancellable;
 import io.althing.node.environment.Environment;
@@ -92,12 +93,16 @@ final class RaftLoop {
     final ReceivedBatches receivedBatches;
     final BulkAdmission bulkAdmission;
     final HeartbeatRoundTrips heartbeats;
+    final CommitNotices commitNotices;
     final UnsyncedEntries unsynced = new UnsyncedEntries();
 
     /// Written on the core thread, read on any.
     private volatile LeaderInfo leaderInfo = LeaderInfo.UNKNOWN;
 
     private volatile Raft.RaftStatus status;
+
+    /// Whether the journal thread must wake the core thread after its next sync.
+    private volatile boolean awaitsJournal = true;
 
     private final AtomicBoolean isDeferTimerSet = new AtomicBoolean();
 
@@ -124,6 +129,10 @@ final class RaftLoop {
         this.bulkAdmission = new BulkAdmission(
                 () -> raft.status().last().index(), environment.condition().memory());
         this.heartbeats = new HeartbeatRoundTrips(environment.metrics());
+        this.commitNotices = new CommitNotices(
+                environment.core(),
+                environment.monotonicClock(),
+                (to, message) -> effectHandler.send(to, new PeerMessage.Consensus(message)));
         this.status = raft.status();
         unsynced.advance(commits, status);
         this.nextExpiryNanos = environment.monotonicClock().nanoTime();
@@ -139,6 +148,25 @@ final class RaftLoop {
     /// Passes an input to Raft on the core thread. Thread-safe.
     void postInput(RaftInput raftInput) {
         batchingQueue.put(() -> step(raftInput));
+    }
+
+    /// Reports that Raft's writes up to `sequence` are durable. The core thread is woken only if
+    /// Raft waits for that, and otherwise finds the report before its next input. Thread-safe.
+    void notifyPersisted(long sequence) {
+        // Queue the item before the check. If the flag is set only later, the end of that batch finds the item.
+        batchingQueue.putWithoutWaking(() -> step(new RaftInput.Persisted(sequence)));
+        if (awaitsJournal) {
+            batchingQueue.wake();
+        }
+    }
+
+    /// Handles a follower's permission to hold back the notices of commits, or its withdrawal.
+    void onCommitDelay(MemberId from, boolean isAllowed) {
+        if (isAllowed && leaderInfo.isSelf()) {
+            commitNotices.allow(from, raft.status().commitIndex());
+        } else {
+            commitNotices.withdraw(from);
+        }
     }
 
     /// Wakes the core thread to handle submitted requests. Thread-safe.
@@ -212,9 +240,12 @@ final class RaftLoop {
                         send.to(),
                         send.raftMessage(),
                         environment.monotonicClock().nanoTime());
-                effectHandler.send(send.to(), new PeerMessage.Consensus(send.raftMessage()));
+                commitNotices.send(send.to(), send.raftMessage());
             }
-            case RaftEffect.Commit commit -> commits.addAll(commit.entries());
+            case RaftEffect.Commit commit -> {
+                commits.addAll(commit.entries());
+                commitNotices.committed(commit.entries());
+            }
             case RaftEffect.Accepted accepted -> accepted(accepted.proposalId());
             case RaftEffect.Refused refused -> refused(refused.proposalId());
             case RaftEffect.ReadReady ready ->
@@ -263,6 +294,7 @@ final class RaftLoop {
             receivedBatches.leads(leaderInfo.term());
         }
         bulkAdmission.clear();
+        commitNotices.withdrawAll();
         writeQueue.unblock();
         effectHandler.roleChanged(leaderInfo);
     }
@@ -312,6 +344,7 @@ final class RaftLoop {
             nextExpiryNanos = nowNanos + TICK_NANOS;
             writeQueue.expire(nowNanos);
             readIndexQueue.expire(nowNanos);
+            commitNotices.expire(nowNanos);
             effectHandler.tick(nowNanos);
             environment.metrics().lags(lags());
         }
@@ -325,6 +358,7 @@ final class RaftLoop {
         if (writeQueue.hasOnlyDeferred()) {
             wakeForDeferred();
         }
+        awaitsJournal = raft.awaitsOwnWrites();
         if (!persists.isEmpty()) {
             effectHandler.persist(List.copyOf(persists));
             persists.clear();
@@ -372,6 +406,7 @@ final class RaftLoop {
             timer.cancel();
             timer = null;
         }
+        commitNotices.withdrawAll();
         writeQueue.stop();
         readIndexQueue.stop();
     }

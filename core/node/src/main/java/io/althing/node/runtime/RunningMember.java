@@ -145,6 +145,7 @@ public final class RunningMember implements Member, AutoCloseable {
     @Override
     public void readLocal(
             Caller caller, RangeQuery query, MemoryBudget memoryBudget, Consumer<Outcome<CommandResult>> reply) {
+        components.periodicTasks.commitDemand.raise();
         reads.local(caller, query, store -> store.range(caller, query, memoryBudget), reply);
     }
 
@@ -163,12 +164,14 @@ public final class RunningMember implements Member, AutoCloseable {
             Command.Transaction transaction,
             MemoryBudget memoryBudget,
             Consumer<Outcome<CommandResult>> reply) {
+        components.periodicTasks.commitDemand.raise();
         reads.local(caller, transaction, store -> store.read(caller, transaction, memoryBudget), reply);
     }
 
     @Override
     public void readLocal(
             Caller caller, RangePageQuery page, MemoryBudget memoryBudget, Consumer<Outcome<CommandResult>> reply) {
+        components.periodicTasks.commitDemand.raise();
         reads.local(caller, RangeQuery.of(page.range()), store -> store.rangePage(caller, page, memoryBudget), reply);
     }
 
@@ -178,6 +181,7 @@ public final class RunningMember implements Member, AutoCloseable {
             reply.accept(new Outcome.Unavailable<>(Outcome.Reason.STOPPED, true));
             return;
         }
+        components.periodicTasks.commitDemand.raise();
         core.readIndexQueue.submit(deadlineNanos(), reply);
         core.wake();
     }

@@ -7,6 +7,7 @@ import io.althing.node.environment.PeerListener;
 import io.althing.node.environment.PeerMessage;
 import io.althing.node.environment.PeerNetwork;
 import io.althing.node.environment.SerialScheduler;
+import io.althing.raft.RaftMessage;
 import io.althing.raft.membership.MemberId;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -81,6 +82,7 @@ public final class NettyPeerNetwork implements PeerNetwork {
         this.identity = identity;
         this.tls = tls;
         this.random = random;
+        DirectWriter.prepare();
         this.loops = new MultiThreadIoEventLoopGroup(
                 1, new DefaultThreadFactory("peer-" + identity.self(), true), NettyChannels.ioHandlerFactory());
         try {
@@ -154,6 +156,14 @@ public final class NettyPeerNetwork implements PeerNetwork {
         PeerConnections each = connections.get(to);
         if (each != null) {
             (message.isBulk() ? each.bulk : each.control).send(message);
+        }
+    }
+
+    @Override
+    public void sendDirectly(MemberId to, RaftMessage.AppendReply reply) {
+        PeerConnections each = connections.get(to);
+        if (each != null) {
+            each.control.sendDirectly(new PeerMessage.Consensus(reply));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.althing.node.transport;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.node.environment.HandshakeRefusal;
 import io.althing.node.environment.Peer;
 import io.althing.node.environment.PeerListener;
@@ -25,6 +26,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /// An outgoing connection to one peer: connects, performs the handshake, sends messages, and
@@ -56,6 +58,12 @@ final class PeerConnection {
 
     /// The number of consecutive attempts that were refused.
     private final AtomicInteger refusals = new AtomicInteger();
+
+    /// Keeps the writes of the event loop apart from those of [#sendDirectly].
+    private final ReentrantLock writing = new ReentrantLock();
+
+    @GuardedBy("writing")
+    private @Nullable DirectWriter direct;
 
     private volatile @Nullable Channel ready;
     private volatile @Nullable Channel connecting;
@@ -130,7 +138,7 @@ final class PeerConnection {
                     if (tls != null) {
                         fresh.pipeline().addLast(tls.dialling(endpoint));
                     }
-                    fresh.pipeline().addLast(new HandshakeHandler());
+                    fresh.pipeline().addLast(new HandshakeHandler(tls != null));
                 }))
                 .connect(address)
                 .addListener(done -> {
@@ -211,6 +219,36 @@ final class PeerConnection {
         schedule();
     }
 
+    /// Writes a short message on the caller's thread, or queues it if earlier messages are waiting.
+    void sendDirectly(PeerMessage message) {
+        writing.lock();
+        try {
+            if (direct != null && queue.isEmpty() && direct.isIdle()) {
+                peerTraffic.sentBytes.add(direct.write(message));
+                if (direct.hasRest()) {
+                    schedule();
+                }
+                return;
+            }
+        } finally {
+            writing.unlock();
+        }
+        send(message);
+    }
+
+    /// Replaces the writer of the current connection, and closes the earlier one.
+    private void writeDirectlyWith(@Nullable DirectWriter next) {
+        writing.lock();
+        try {
+            if (direct != null) {
+                direct.close();
+            }
+            direct = next;
+        } finally {
+            writing.unlock();
+        }
+    }
+
     private void schedule() {
         Channel channel = ready;
         if (channel != null && !isFlushScheduled.get() && isFlushScheduled.compareAndSet(false, true)) {
@@ -226,6 +264,22 @@ final class PeerConnection {
     private void flush() {
         isFlushScheduled.set(false);
         Channel channel = ready;
+        boolean isAnyWritten;
+        writing.lock();
+        try {
+            isAnyWritten = direct != null && direct.passOnRest();
+            isAnyWritten |= writeQueued(channel);
+        } finally {
+            writing.unlock();
+        }
+        // This needs no lock, because the bytes count as pending until they are in the socket.
+        if (channel != null && isAnyWritten) {
+            channel.flush();
+        }
+    }
+
+    /// Passes all queued messages to Netty, and returns whether there were any.
+    private boolean writeQueued(@Nullable Channel channel) {
         boolean isAnyWritten = false;
         for (PeerMessage message = queue.poll(); message != null; message = queue.poll()) {
             queued.decrementAndGet();
@@ -241,9 +295,7 @@ final class PeerConnection {
                 countUnsent(message);
             }
         }
-        if (channel != null && isAnyWritten) {
-            channel.flush();
-        }
+        return isAnyWritten;
     }
 
     private void countUnsent(PeerMessage message) {
@@ -286,10 +338,15 @@ final class PeerConnection {
 
     /// Sends the handshake and waits for the response.
     private final class HandshakeHandler extends ChannelInboundHandlerAdapter {
+        private final boolean isEncrypted;
         private boolean isAccepted;
 
         /// The first byte of the two-byte response; -1 until it has arrived.
         private int first = -1;
+
+        HandshakeHandler(boolean isEncrypted) {
+            this.isEncrypted = isEncrypted;
+        }
 
         @Override
         public void channelActive(ChannelHandlerContext context) {
@@ -331,6 +388,11 @@ final class PeerConnection {
                 isAccepted = true;
                 attempt.set(0);
                 ready = context.channel();
+                if (!isBulk && !isEncrypted) {
+                    writeDirectlyWith(DirectWriter.of(context.channel()));
+                    // The socket stays open until both of its descriptors are closed.
+                    context.channel().closeFuture().addListener(_ -> writeDirectlyWith(null));
+                }
                 schedule();
                 peerTraffic.connected.increment();
                 if (events != null && !isBulk) {

@@ -49,6 +49,7 @@ public final class PeerMessageCodec {
     private static final int WARMTH_REPORT = 43;
     private static final int STREAM_FRAME = 44;
     private static final int PROMISE_REPORT = 45;
+    private static final int COMMIT_DELAY = 46;
 
     /// The position in this list is the code of a state.
     private static final List<Warmth.State> WARMTH_STATES =
@@ -116,6 +117,8 @@ public final class PeerMessageCodec {
                                 .writeLong(sequence),
                         payload);
             case PeerMessage.PromiseReport report -> PromiseReportCodec.encode(report, out.writeByte(PROMISE_REPORT));
+            case PeerMessage.CommitDelay(var isAllowed) ->
+                out.writeByte(COMMIT_DELAY).writeBoolean(isAllowed);
             case PeerMessage.SnapshotTransfer transfer -> encodeTransfer(transfer, out);
         }
     }
@@ -220,6 +223,7 @@ public final class PeerMessageCodec {
             case WARMTH_REPORT ->
                 new PeerMessage.WarmthReport(WARMTH_STATES.get(in.readUnsignedByte()), in.readBoolean());
             case STREAM_FRAME -> new PeerMessage.StreamFrame(in.readLong(), in.readInt(), in.readLong(), readBytes(in));
+            case COMMIT_DELAY -> new PeerMessage.CommitDelay(in.readBoolean());
             case PROMISE_REPORT -> PromiseReportCodec.decode(in);
             case CLOCK_QUERY -> readQuery(in);
             case CLOCK_REPORT ->

@@ -122,6 +122,7 @@ class PeerMessageCodecTest {
                 new PeerMessage.SkipQuery(new ApplyStep(5, 1, -7, 0, 0)),
                 new PeerMessage.SkipReport(new ApplyStep(5, 1, 7, 200, -3), SkipState.SKIPS_AFTER_RESTART),
                 new PeerMessage.DiskReport(3),
+                new PeerMessage.CommitDelay(true),
                 promiseReport(new Standing.Intact()),
                 promiseReport(new Standing.Abstaining()),
                 promiseReport(new Standing.VotedSince(position())),

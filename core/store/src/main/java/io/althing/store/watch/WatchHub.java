@@ -76,6 +76,7 @@ public final class WatchHub {
 
     private volatile @Nullable ChangeHistory changeHistory;
     private volatile long revision;
+    private volatile Runnable openListener = () -> {};
 
     public WatchHub() {
         this(RECENT_REVISIONS);
@@ -112,6 +113,11 @@ public final class WatchHub {
         return Math.max(pool.bytesMax() / 32, pool.bytesMax() / 8 * 5 - othersBytes) / 3;
     }
 
+    /// Sets the listener that runs after each [#open], on the caller's thread. It must not block.
+    public void whenOpened(Runnable listener) {
+        openListener = listener;
+    }
+
     /// Opens a watcher for a range of keys.
     ///
     /// @param startRevision the first revision to deliver; 0 to start after the current revision
@@ -125,13 +131,15 @@ public final class WatchHub {
             boolean wantsDeletes,
             boolean withPrevious,
             Runnable onReady) {
+        GroupWatcher watcher;
         synchronized (this) {
             var group = group(range, wantsPuts, wantsDeletes);
-            var watcher = new GroupWatcher(this, group, startRevision, withPrevious, onReady);
+            watcher = new GroupWatcher(this, group, startRevision, withPrevious, onReady);
             group.add(watcher);
             watcherCount++;
-            return watcher;
         }
+        openListener.run();
+        return watcher;
     }
 
     /// Returns the last revision that was published to the watchers.

@@ -66,9 +66,10 @@ public record BenchCluster(
     }
 
     /// Returns the usage of all threads of the servers since their start.
-    ThreadUsage threadUsage() throws IOException {
-        return ThreadUsage.of(IntStream.range(0, processes.size())
-                .mapToObj(i -> Path.of("/proc", Long.toString(processes.process(i).pid())))
+    ThreadWakeUps threadWakeUps() throws IOException {
+        return ThreadWakeUps.of(IntStream.range(0, processes.size())
+                .mapToObj(
+                        i -> Path.of("/proc", Long.toString(processes.process(i).pid())))
                 .toList());
     }
 

@@ -21,21 +21,22 @@ public final class TrafficPhases {
     /// The length of the second phase as a part of `--seconds`.
     public static final double SECOND_PHASE = 0.75;
 
-    private record Period(List<LoadWindow> windows, ProcessUsage used, ThreadUsage threads, double seconds) {
+    private record Period(List<LoadWindow> windows, ProcessUsage used, ThreadWakeUps threads, double seconds) {
         static Period of(Turn turn, List<LoadMeter> meters, double seconds) throws IOException {
-            ThreadUsage threadsBefore = turn.cluster().threadUsage();
+            ThreadWakeUps threadsBefore = turn.cluster().threadWakeUps();
             ProcessUsage before = turn.cluster().usage();
             long fromNanos = System.nanoTime();
             List<LoadWindow> windows = LoadMeter.measure(meters, seconds);
             ProcessUsage used = turn.cluster().usage().since(before);
             double length = Turn.secondsSince(fromNanos);
-            return new Period(windows, used, turn.cluster().threadUsage().since(threadsBefore), length);
+            return new Period(windows, used, turn.cluster().threadWakeUps().since(threadsBefore), length);
         }
 
         /// Adds the figures of the threads, if `--threads` asks for them.
         void addThreads(Turn turn) {
             if (turn.count(THREADS) > 0 && hasProcesses(turn)) {
-                long requests = windows.stream().mapToLong(LoadWindow::successes).sum();
+                long requests =
+                        windows.stream().mapToLong(LoadWindow::successes).sum();
                 threads.addTo(turn.figures(), requests, turn.count(THREADS));
             }
         }

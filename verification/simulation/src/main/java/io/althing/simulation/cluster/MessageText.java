@@ -22,6 +22,7 @@ final class MessageText {
             case PeerMessage.ClockQuery _ -> "asks for the time";
             case PeerMessage.ClockReport report -> "says that its wall clock shows " + report.wallMillis();
             case PeerMessage.DiskQuery _ -> "asks how slow your disk is";
+            case PeerMessage.CommitDelay(var isAllowed) -> isAllowed ? "allows late commits" : "needs each commit";
             case PeerMessage.DiskReport(var nanos) -> "says that its slowest write took " + nanos + " ns";
             case PeerMessage.StreamFrame frame -> "stream frame " + frame.sequence();
             case PeerMessage.WarmthReport(var state, var isBusy) ->

@@ -116,8 +116,9 @@ public final class HealingRun {
         Machine first = run.machines.getFirst();
         first.isolate(2 * SECOND);
         first.swapVolume(first.detached);
+        // Until it learns of its removal, the old member counts itself as a voter, and the cluster looks healthy.
+        run.await("the old disk joins", () -> run.reached.contains("old disk joined"));
         run.awaitHealthy();
-        assertThat(run.reached).contains("old disk joined");
     }
 
     private void create() {

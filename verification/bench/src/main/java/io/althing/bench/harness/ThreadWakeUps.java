@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /// lock or the disk. Unlike CPU time, that count depends little on the speed of the machine.
 ///
 /// @param threads the usage of each thread, by its folder in `/proc`
-record ThreadUsage(Map<Path, Used> threads) {
+record ThreadWakeUps(Map<Path, Used> threads) {
     private static final String WAITS = "voluntary_ctxt_switches:";
 
     /// The name or id of the member, or the number in a pool, at the end of a thread's name.
@@ -30,14 +30,14 @@ record ThreadUsage(Map<Path, Used> threads) {
     }
 
     /// Reads the usage of the processes with these folders in `/proc`.
-    static ThreadUsage of(List<Path> processes) throws IOException {
+    static ThreadWakeUps of(List<Path> processes) throws IOException {
         Map<Path, Used> threads = new HashMap<>();
         for (Path process : processes) {
             try (Stream<Path> folders = Files.list(process.resolve("task"))) {
                 folders.forEach(thread -> read(thread, threads));
             }
         }
-        return new ThreadUsage(threads);
+        return new ThreadWakeUps(threads);
     }
 
     private static void read(Path thread, Map<Path, Used> into) {
@@ -53,11 +53,11 @@ record ThreadUsage(Map<Path, Used> threads) {
     }
 
     /// Returns the usage since `before`. It lacks the threads that have ended meanwhile.
-    ThreadUsage since(ThreadUsage before) {
+    ThreadWakeUps since(ThreadWakeUps before) {
         Map<Path, Used> later = new HashMap<>(threads);
         before.threads.forEach((thread, then) -> later.computeIfPresent(
                 thread, (_, now) -> new Used(now.kind, now.wakeUps - then.wakeUps, now.cpuNanos - then.cpuNanos)));
-        return new ThreadUsage(later);
+        return new ThreadWakeUps(later);
     }
 
     /// Adds the wake-ups of all threads for one request, and then the wake-ups and the CPU time of
