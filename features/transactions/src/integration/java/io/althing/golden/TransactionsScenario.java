@@ -20,6 +20,7 @@ import io.althing.feature.transactions.state.model.BranchCall;
 import io.althing.feature.transactions.state.model.BranchSpec;
 import io.althing.feature.transactions.state.model.CallOutcome;
 import io.althing.feature.transactions.state.model.DueCall;
+import io.althing.feature.transactions.state.model.IssuedIds;
 import io.althing.feature.transactions.state.model.RetryPolicy;
 import io.althing.feature.transactions.state.model.TransactionKind;
 import io.althing.feature.transactions.state.model.TransactionState;
@@ -34,6 +35,12 @@ record TransactionsScenario(Recording log) {
     private static final BranchCall CALL = new BranchCall("worker:shop", "reserve", BranchCall.TIMEOUT_MILLIS_MAX);
 
     void run() {
+        for (int number = 1; number <= 2; number++) {
+            String quick = IssuedIds.of("member:8091", log.member.clusterClock().millis(), number);
+            var locked = new BranchSpec("row", List.of(), CALL, CALL, Bytes.EMPTY, List.of("order:1"));
+            write(begin(quick, TransactionKind.AT, null, false), new AddBranch(quick, locked));
+            write(new Decide(quick, true, ""), report(quick, "row", CallOutcome.Kind.SUCCEEDED));
+        }
         write(begin("only an outcome", TransactionKind.SAGA, null, true));
         write(begin("with details", TransactionKind.SAGA, null, true));
         write(new RunDue(Recording.LONG.toMillis(), 1));

@@ -144,6 +144,28 @@ public record Slice<K, V>(Table<K, V> table, KeyRange range) {
         return StreamSupport.stream(Spliterators.spliteratorUnknownSize(iterator(keys), Spliterator.ORDERED), false);
     }
 
+    /// Works like [#scan], and merges further keys into the rows. Use it for items that are stored in
+    /// other tables. Their rows have only a key, and those outside this slice are left out.
+    ///
+    /// @param others lazy streams of keys that are not in this table, each in the table's order
+    public Stream<Row<K, V>> scanWith(KeyspaceView keys, List<Stream<K>> others) {
+        return StreamSupport.stream(
+                Spliterators.spliteratorUnknownSize(iterator(keys, others), Spliterator.ORDERED), false);
+    }
+
+    private Iterator<Row<K, V>> iterator(KeyspaceView keys, List<Stream<K>> others) {
+        Iterator<Row<K, V>> merged = iterator(keys);
+        for (Stream<K> each : others) {
+            merged = new MergedRows<>(
+                    merged,
+                    each.map(table::bytesOf)
+                            .filter(range::contains)
+                            .map(key -> table.rowOf(new KeyValue(key, 0, 0, 0, Bytes.EMPTY, 0)))
+                            .iterator());
+        }
+        return merged;
+    }
+
     /// Deletes the first `limit` rows, and returns how many were deleted.
     public int delete(Workspace keys, int limit) {
         List<K> found = keys(keys, limit);
@@ -164,10 +186,20 @@ public record Slice<K, V>(Table<K, V> table, KeyRange range) {
     ///
     /// @param limit the maximum number of rows; at least 1
     public Page<K, V> page(KeyspaceView keys, int limit, Predicate<Row<K, V>> mayRead, Predicate<Row<K, V>> matches) {
+        return pageWith(keys, List.of(), limit, mayRead, matches);
+    }
+
+    /// Works like [#page(KeyspaceView, int, Predicate, Predicate)] for the rows of [#scanWith].
+    public Page<K, V> pageWith(
+            KeyspaceView keys,
+            List<Stream<K>> others,
+            int limit,
+            Predicate<Row<K, V>> mayRead,
+            Predicate<Row<K, V>> matches) {
         var rows = new ArrayList<Row<K, V>>();
         Row<K, V> lastReadable = null;
         int scanned = 0;
-        for (Iterator<Row<K, V>> all = iterator(keys); all.hasNext(); ) {
+        for (Iterator<Row<K, V>> all = iterator(keys, others); all.hasNext(); ) {
             Row<K, V> row = all.next();
             if (mayRead.test(row)) {
                 if (matches.test(row)) {

@@ -87,6 +87,8 @@ final class GoldenCoverage {
                     .filter(table -> !tables.contains(table))
                     // Its row exists only right after the rise of the level. The replayed log writes that row.
                     .filter(table -> table != RedisTables.CONVERSION)
+                    // Its rows move to another table within a second. The replayed log writes such rows.
+                    .filter(table -> !table.toString().equals("quick transactions"))
                     .forEach(table -> missing.add("a row in the table " + table + " of " + machine.name()));
         }
         types.stream()

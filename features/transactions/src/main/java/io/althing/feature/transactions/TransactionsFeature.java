@@ -133,7 +133,14 @@ public final class TransactionsFeature implements Feature {
     @Override
     public TeamRows teamRows(StateMachineModule machine) {
         return TeamRows.of()
-                .named("transaction/{application}/", "transactions", "outcomes", "barrier work")
+                .named(
+                        "transaction/{application}/",
+                        "transactions",
+                        "outcomes",
+                        "barrier work",
+                        "quick transactions",
+                        "quick commits")
+                .shared("quick commits reduced")
                 .named(
                         (keys, row) -> permissionKey(keys, NameSource.text(TeamRows.expand("{transaction}", row))),
                         "branch numbers",

@@ -39,6 +39,13 @@ class ModuleMutantsTest {
     }
 
     @Test
+    void participantsOfQuickTransactionsNoticeEachBug() throws ReflectiveOperationException {
+        assertThat(unnoticed(
+                        "quick-", 2, TransactionWorkloadTest.class, "quickTransactionsOfSeataEndAsTheyWereDecided"))
+                .isEmpty();
+    }
+
+    @Test
     void applicationsThatRepeatSagasNoticeEachBug() throws ReflectiveOperationException {
         assertThat(unnoticed("repetition-", 5, TransactionWorkloadTest.class, "repeatedSagasTakeEffectOnce"))
                 .isEmpty();
@@ -165,7 +172,7 @@ class ModuleMutantsTest {
                 .allMatch(mutant -> mutant.name()
                         .matches("(actor|reference|configuration|transaction|messaging"
                                 + "|consul|copy|group|healing|keys|kubernetes|redis|repetition|replay|resolve"
-                                + "|sides|stack|standby|step|team)-.*"));
+                                + "|quick|sides|stack|standby|step|team)-.*"));
     }
 
     private static List<String> unnoticed(String prefix, int mutantsMin, Class<?> test, String method)

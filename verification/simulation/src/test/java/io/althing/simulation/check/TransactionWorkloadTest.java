@@ -57,6 +57,7 @@ class TransactionWorkloadTest implements TransactionMembers, SimProcess.ExitHand
     private RandomGenerator random = scheduler.randomness().of("requests", 0);
     private double lostShare = 0.03;
     private long index;
+    private boolean hasIssuedIds;
 
     /// Starts the real controllers at one of two members, which take turns. Each leads for a second
     /// too long.
@@ -123,7 +124,8 @@ class TransactionWorkloadTest implements TransactionMembers, SimProcess.ExitHand
 
     private void send(Command command, Consumer<@Nullable CommandResult> then) {
         double fault = random.nextDouble() / lostShare;
-        long delayNanos = random.nextLong(random.nextInt(20) == 0 ? 3 * SECOND : SECOND / 50);
+        // With frequent long delays, hardly any transaction would be quick.
+        long delayNanos = random.nextLong(random.nextInt(hasIssuedIds ? 400 : 20) == 0 ? 3 * SECOND : SECOND / 50);
         scheduler.after(delayNanos, () -> {
             var result = fault < 1 ? null : apply(command);
             scheduler.after(SECOND / 100, () -> then.accept(fault < 2 ? null : result));
@@ -157,10 +159,26 @@ class TransactionWorkloadTest implements TransactionMembers, SimProcess.ExitHand
         run(seed, true);
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = 1)
+    void quickTransactionsOfSeataEndAsTheyWereDecided(long seed) {
+        apply(new Command.RaiseFeatureLevel(FeatureLevel.NEWEST));
+        hasIssuedIds = true;
+        run(seed, false);
+        var quick = module.tables().stream()
+                .filter(table -> table.toString().equals("quick commits"))
+                .findFirst()
+                .orElseThrow();
+        assertThat(quick.all().count(store.keys(TransactionsModule.NUMBER))).isPositive();
+    }
+
     private void run(long seed, boolean hasOperator) {
         scheduler = new SimScheduler(new Randomness(seed), TraceListener.NONE);
         random = scheduler.randomness().of("requests", 0);
         var workload = new TransactionWorkload(scheduler, this, SECOND / 5);
+        if (hasIssuedIds) {
+            workload.issueIds();
+        }
         if (hasOperator) {
             workload.startOperator(this::reader);
         }

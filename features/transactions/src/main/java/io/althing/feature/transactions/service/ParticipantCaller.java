@@ -16,6 +16,12 @@ public interface ParticipantCaller {
     ///     term ends; the implementation should then release the call's resources
     CompletableFuture<CallOutcome> call(DueCall dueCall);
 
+    /// Returns false if no client waits for the success of this call. The coordinator may then write
+    /// that outcome a little later, together with others.
+    default boolean isAwaited(DueCall dueCall) {
+        return true;
+    }
+
     /// Called after each series of calls. An implementation may hold calls back until then, to send
     /// them together.
     default void flush() {}

@@ -81,6 +81,12 @@ public final class ParticipantCallers implements ParticipantCaller, MetricsSourc
     }
 
     @Override
+    public boolean isAwaited(DueCall due) {
+        var caller = byScheme.get(scheme(due.call().target()));
+        return caller == null || caller.isAwaited(due);
+    }
+
+    @Override
     public void flush() {
         byScheme.values().forEach(ParticipantCaller::flush);
     }

@@ -54,15 +54,27 @@ public record TransactionAccess(StateAccess<TransactionRequest> state) {
     /// response. All operations must concern the same transaction.
     public CompletableFuture<TransactionRequest.Done> send(
             Caller caller, boolean isByHand, TransactionOperation... operations) {
+        return send(caller, isByHand, false, operations);
+    }
+
+    /// Begins a transaction that must not exist yet, even with the same content. This needs feature
+    /// level 2.
+    public CompletableFuture<Long> beginNew(Caller caller, TransactionOperation begin) {
+        return send(caller, false, true, begin).thenApply(TransactionRequest.Done::revision);
+    }
+
+    private CompletableFuture<TransactionRequest.Done> send(
+            Caller caller, boolean isByHand, boolean isNew, TransactionOperation... operations) {
         String id = operations[0].transaction();
         if (!lookup(caller).isScoped(id)) {
-            return propose(caller, isByHand, id, List.of(operations));
+            return propose(caller, isByHand, isNew, id, List.of(operations));
         }
         return lookup(caller)
                 .of(operations[0])
                 .thenCompose(stored -> propose(
                         caller,
                         isByHand,
+                        isNew,
                         id,
                         Stream.of(operations).map(each -> each.about(stored)).toList()));
     }
@@ -72,8 +84,9 @@ public record TransactionAccess(StateAccess<TransactionRequest> state) {
     }
 
     private CompletableFuture<TransactionRequest.Done> propose(
-            Caller caller, boolean isByHand, String id, List<TransactionOperation> operations) {
-        var request = new TransactionRequest(Objects.requireNonNullElse(caller.user(), ""), isByHand, operations);
+            Caller caller, boolean isByHand, boolean isNew, String id, List<TransactionOperation> operations) {
+        var request =
+                new TransactionRequest(Objects.requireNonNullElse(caller.user(), ""), isByHand, operations, isNew);
         return state.write(caller, request, TransactionRequest.Done.class).exceptionallyCompose(failure -> {
             if (RequestErrors.hasReason(failure, TransactionRefusal.NO_SUCH_TRANSACTION)) {
                 refuseForeignId(caller, id);
@@ -127,8 +140,10 @@ public record TransactionAccess(StateAccess<TransactionRequest> state) {
             String id,
             Function<TransactionReader, T> read,
             Consumer<T> each) {
-        Function<KeyspaceView, Observed<T>> observed =
-                keys -> Observed.of(read.apply(new TransactionReader(keys)), TransactionReader.changesOf(id));
+        Function<KeyspaceView, Observed<T>> observed = keys -> {
+            var reader = new TransactionReader(keys);
+            return Observed.of(read.apply(reader), reader.changesOf(id));
+        };
         var observer = Observer.of(each, call::onError);
         call.hold(() -> state.observe(caller, permission, Consistency.SERIALIZABLE, observed, observer)::close);
     }
@@ -146,7 +161,7 @@ public record TransactionAccess(StateAccess<TransactionRequest> state) {
             var reader = new TransactionReader(keys);
             T result = read.apply(reader);
             List<KeyRange> ranges = ids.stream()
-                    .map(id -> TransactionReader.changesOf(lookup(caller).existing(reader, id)))
+                    .map(id -> reader.changesOf(lookup(caller).existing(reader, id)))
                     .toList();
             return new Observed<>(result, isComplete.test(result) ? List.of() : ranges);
         };

@@ -63,7 +63,7 @@ public final class TransactionCoordinator implements Controller {
             underWay.end(new CallKey(report.transaction(), report.branch()));
             context.wake();
         });
-        this.unanswered = new UnansweredCalls(context, reports::addAll);
+        this.unanswered = new UnansweredCalls(context, new HeldOutcomes(context, reports::addAll));
         context.watch(TransactionsModule.MACHINE, TransactionReader.changesOfCalls());
         participants.setCoordinating(true);
     }
@@ -89,11 +89,11 @@ public final class TransactionCoordinator implements Controller {
         for (DueCall call : due.calls()) {
             if (underWay.begin(call)) {
                 hasBegun = true;
-                unanswered.add(call, participants.call(call));
+                unanswered.add(call, participants.call(call), participants.isAwaited(call));
             }
         }
         participants.flush();
-        boolean isMoreDue = hasBegun && due.calls().size() == CallsUnderWay.READ_MAX;
+        boolean isMoreDue = hasBegun && due.calls().size() >= CallsUnderWay.READ_MAX;
         return Controller.next(
                 isMoreDue ? 0 : Controller.until(Math.min(due.nextMillis(), rates.nextMillis()), nowMillis));
     }

@@ -4,30 +4,40 @@ import io.althing.feature.transactions.state.TransactionOperation.ReportCall;
 import io.althing.feature.transactions.state.model.CallKey;
 import io.althing.feature.transactions.state.model.CallOutcome;
 import io.althing.feature.transactions.state.model.DueCall;
+import io.althing.feature.transactions.state.model.TransactionKind;
 import io.althing.node.environment.Cancellable;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.controller.ControllerContext;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Waits for the outcomes of calls to participants, and fails the calls that time out. All calls
 /// share one timer, and outcomes that arrive together share one task on the coordinator's
 /// scheduler. Use it only on that scheduler.
 final class UnansweredCalls {
-    private record Call(CompletableFuture<CallOutcome> outcome, int timeoutMillis, long deadlineNanos) {}
+    /// @param isOrdered whether other calls may become due when this call is reported
+    /// @param isAwaited see [ParticipantCaller#isAwaited]
+    private record Call(
+            CompletableFuture<CallOutcome> outcome,
+            int timeoutMillis,
+            long deadlineNanos,
+            boolean isOrdered,
+            boolean isAwaited) {}
 
     private final ControllerContext context;
-    private final Consumer<List<ReportCall>> answered;
+    private final HeldOutcomes answered;
     private final Map<CallKey, Call> calls = new LinkedHashMap<>();
+
+    /// The number of [#calls] of each transaction.
+    private final Map<String, Integer> counts = new HashMap<>();
 
     /// The outcomes on their way to the scheduler. Any thread adds to this queue.
     private final Queue<ReportCall> arrived = new ConcurrentLinkedQueue<>();
@@ -37,15 +47,18 @@ final class UnansweredCalls {
     private long timerNanos;
 
     /// @param answered receives the outcomes on the scheduler
-    UnansweredCalls(ControllerContext context, Consumer<List<ReportCall>> answered) {
+    UnansweredCalls(ControllerContext context, HeldOutcomes answered) {
         this.context = context;
         this.answered = answered;
     }
 
     /// Adds a call that has just been made. Its branch must have no other call here.
-    void add(DueCall due, CompletableFuture<CallOutcome> outcome) {
+    void add(DueCall due, CompletableFuture<CallOutcome> outcome, boolean isAwaited) {
         int timeoutMillis = due.call().timeoutMillis();
-        var call = new Call(outcome, timeoutMillis, context.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis));
+        long deadlineNanos = context.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+        boolean isOrdered = due.kind() == TransactionKind.SAGA || due.direction() != DueCall.Direction.FORWARD;
+        var call = new Call(outcome, timeoutMillis, deadlineNanos, isOrdered, isAwaited);
+        counts.merge(due.transaction(), 1, Integer::sum);
         calls.put(new CallKey(due.transaction(), due.branch()), call);
         wakeBy(call.deadlineNanos());
         Background.logFailure(outcome.exceptionally(CallOutcomes::failed).thenAccept(result -> {
@@ -59,11 +72,18 @@ final class UnansweredCalls {
     private void collect() {
         isCollecting.set(false);
         var reports = new ArrayList<ReportCall>();
+        boolean isUrgent = false;
         for (ReportCall report; (report = arrived.poll()) != null; ) {
-            calls.remove(new CallKey(report.transaction(), report.branch()));
+            Call call = calls.remove(new CallKey(report.transaction(), report.branch()));
+            boolean isLast = counts.compute(report.transaction(), (_, n) -> n == null || n == 1 ? null : n - 1) == null;
+            // A transaction cannot end before the last of its calls, so the earlier successes can wait for that call.
+            isUrgent |= call == null
+                    || call.isOrdered()
+                    || report.outcome().kind() != CallOutcome.Kind.SUCCEEDED
+                    || (isLast && call.isAwaited());
             reports.add(report);
         }
-        answered.accept(reports);
+        answered.addAll(reports, isUrgent);
     }
 
     private void wakeBy(long deadlineNanos) {

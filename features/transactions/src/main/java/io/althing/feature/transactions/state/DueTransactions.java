@@ -4,7 +4,6 @@ import static io.althing.feature.transactions.state.TransactionTables.BARRIER;
 import static io.althing.feature.transactions.state.TransactionTables.BRANCHES;
 import static io.althing.feature.transactions.state.TransactionTables.DEADLINES;
 import static io.althing.feature.transactions.state.TransactionTables.ENDED;
-import static io.althing.feature.transactions.state.TransactionTables.LOCKS;
 import static io.althing.feature.transactions.state.TransactionTables.NUMBERS;
 import static io.althing.feature.transactions.state.TransactionTables.OUTCOMES;
 import static io.althing.feature.transactions.state.TransactionTables.RESULTS;
@@ -51,6 +50,9 @@ final class DueTransactions {
     void run(long keepMillis, int overMax) {
         // Decided transactions go first, so that a flood of timeouts cannot keep them from ending.
         runTimers(TIMERS);
+        if (QuickTransactions.existAt(keys)) {
+            moveSlowTransactions();
+        }
         runTimers(DEADLINES);
         long expiredMillis = log.time().timestampAgo(keepMillis);
         var locks = SurplusLocks.of(keys);
@@ -63,6 +65,19 @@ final class DueTransactions {
         if (log.reader.keepsOutcomes()) {
             OUTCOMES.deleteExpired(keys, keepMillis, OUTCOMES_MAX);
             TransactionTables.WORK.deleteExpired(keys, keepMillis + TransactionsModule.WORK_KEPT_MILLIS, OUTCOMES_MAX);
+        }
+        if (QuickTransactions.existAt(keys)) {
+            QuickTransactions.dropOld(keys, keepMillis, overMax);
+        }
+    }
+
+    private void moveSlowTransactions() {
+        for (int i = 0; i < TIMERS_MAX && QuickTransactions.slowest(keys) instanceof String id; i++) {
+            log.makeOrdinary(log.transaction(id));
+            log.flush();
+            if (keys.budget().isSpent()) {
+                break;
+            }
         }
     }
 
@@ -107,6 +122,7 @@ final class DueTransactions {
             if (each.dueMillis() > expiredMillis && log.reader.keepsOutcomes()) {
                 keepOutcome(transaction);
             }
+            deletions += transaction.deleteLocksOfRow(keys);
             if (hasParts(transaction) && !deleteParts(transaction.id())) {
                 // No branch may outlive its entries in the barrier, or a repeated call would count as the first.
                 transaction.firstBranches.clear();
@@ -142,7 +158,7 @@ final class DueTransactions {
         for (Row<BranchId, BranchSpec> spec;
                 mayDelete() && (spec = SPECS.where(id).first(keys)) != null; ) {
             List<String> locks = spec.value().locks();
-            locks.stream().filter(lock -> id.equals(LOCKS.get(keys, lock))).forEach(lock -> LOCKS.delete(keys, lock));
+            TransactionEntry.deleteLocks(keys, id, locks);
             SPECS.delete(keys, spec.key());
             // Count all locks, because reading a lock that now belongs to another transaction costs as much as
             // deleting it.

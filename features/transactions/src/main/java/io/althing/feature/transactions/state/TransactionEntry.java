@@ -1,10 +1,12 @@
 package io.althing.feature.transactions.state;
 
 import io.althing.feature.transactions.state.TransactionTables.BranchId;
+import io.althing.feature.transactions.state.model.BranchSpec;
 import io.althing.feature.transactions.state.model.Transaction;
 import io.althing.feature.transactions.state.model.TransactionKind;
 import io.althing.feature.transactions.state.model.TransactionState;
 import io.althing.platform.state.Row;
+import io.althing.store.module.Workspace;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -14,12 +16,18 @@ final class TransactionEntry {
     /// The transaction as it was when this copy was created.
     private final Transaction stored;
 
-    /// The row from which this copy was created; null if the transaction is not stored yet, or
-    /// if only its outcome is.
+    /// The row from which this copy was created; null if the transaction is not stored yet, if
+    /// only its outcome is, or if it is quick.
     final @Nullable Row<String, StoredTransaction> source;
 
     /// The row from which this copy was created if the details are deleted; otherwise null.
     final @Nullable StoredOutcome outcome;
+
+    /// Null unless this is one of the [QuickTransactions].
+    final QuickTransactions.@Nullable Place quick;
+
+    /// Whether a quick transaction must move to the ordinary table when it is saved.
+    boolean needsOrdinaryRow;
 
     /// The branches that are part of the transaction's row.
     final List<StoredBranch> firstBranches;
@@ -56,20 +64,37 @@ final class TransactionEntry {
     private boolean isCheckCounted;
 
     /// Creates a transaction that is not stored yet.
-    TransactionEntry(Transaction begun, int branches, boolean isSubmitted, String team) {
-        this(new StoredTransaction(begun, 0, 0, 0, 0, 0, branches, isSubmitted, List.of(), team), null, null);
+    TransactionEntry(
+            Transaction begun,
+            int branches,
+            boolean isSubmitted,
+            String team,
+            QuickTransactions.@Nullable Place quick) {
+        this(new StoredTransaction(begun, 0, 0, 0, 0, 0, branches, isSubmitted, List.of(), team), null, null, quick);
+    }
+
+    TransactionEntry(StoredTransaction row, QuickTransactions.Place quick) {
+        this(row, null, null, quick);
     }
 
     TransactionEntry(Row<String, StoredTransaction> source) {
-        this(source.value(), source, null);
+        this(source.value(), source, null, null);
     }
 
     TransactionEntry(String id, StoredOutcome outcome) {
-        this(new StoredTransaction(outcome.toTransaction(id), 0, 0, 0, 0, 0, 0, false, List.of(), ""), null, outcome);
+        this(
+                new StoredTransaction(outcome.toTransaction(id), 0, 0, 0, 0, 0, 0, false, List.of(), ""),
+                null,
+                outcome,
+                null);
     }
 
     private TransactionEntry(
-            StoredTransaction row, @Nullable Row<String, StoredTransaction> source, @Nullable StoredOutcome outcome) {
+            StoredTransaction row,
+            @Nullable Row<String, StoredTransaction> source,
+            @Nullable StoredOutcome outcome,
+            QuickTransactions.@Nullable Place quick) {
+        this.quick = quick;
         this.source = source;
         this.outcome = outcome;
         this.firstBranches = new ArrayList<>(row.firstBranches());
@@ -107,6 +132,30 @@ final class TransactionEntry {
     /// Returns whether some of the branches of this finished transaction are already deleted.
     boolean isPartlyDeleted() {
         return firstBranches.isEmpty() && branches > 0;
+    }
+
+    /// Deletes the row locks of the branches whose definitions are in this transaction's own row.
+    /// Only a transaction that began as a quick one has such locks.
+    ///
+    /// @return how many locks were examined
+    int deleteLocksOfRow(Workspace keys) {
+        int examined = 0;
+        for (StoredBranch branch : firstBranches) {
+            if (branch.spec() instanceof BranchSpec spec) {
+                deleteLocks(keys, id(), spec.locks());
+                examined += spec.locks().size();
+            }
+        }
+        return examined;
+    }
+
+    /// Deletes those of the row locks that no other transaction has acquired since.
+    static void deleteLocks(Workspace keys, String id, List<String> locks) {
+        for (String lock : locks) {
+            if (id.equals(TransactionTables.LOCKS.get(keys, lock))) {
+                TransactionTables.LOCKS.delete(keys, lock);
+            }
+        }
     }
 
     boolean isSaga() {

@@ -1,11 +1,15 @@
 package io.althing.feature.transactions.state;
 
+import static io.althing.feature.transactions.state.TransactionTables.QUICK_ENDED;
+import static io.althing.feature.transactions.state.TransactionTables.QUICK_OPEN;
 import static io.althing.feature.transactions.state.TransactionTables.TRANSACTIONS;
 import static io.althing.platform.state.StateInvariant.require;
 
 import io.althing.feature.transactions.state.BranchEntry.Stage;
 import io.althing.feature.transactions.state.model.TransactionState;
 import io.althing.store.module.KeyspaceView;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /// Checks the invariants between the rows of [TransactionsModule].
 final class TransactionInvariants {
@@ -19,6 +23,19 @@ final class TransactionInvariants {
 
     void check() {
         TRANSACTIONS.all().scan(keys).forEach(row -> check(row.key(), new TransactionEntry(row)));
+        Stream.concat(QUICK_OPEN.all().scan(keys), QUICK_ENDED.all().scan(keys)).forEach(row -> checkQuick(row.key()));
+    }
+
+    private void checkQuick(TransactionTables.ByAge key) {
+        String id = key.transaction();
+        var transaction = reader.entry(id);
+        require(transaction != null && key.equals(QuickTransactions.keyOf(keys, id)), id + " is found by its id");
+        check(id, Objects.requireNonNull(transaction));
+        boolean isOpen = QUICK_OPEN.contains(keys, key);
+        require(
+                !TRANSACTIONS.contains(keys, id) && isOpen != QUICK_ENDED.contains(keys, key),
+                id + " is in only one table");
+        require(isOpen != transaction.state.isOver(), id + " is in the table for its state");
     }
 
     private void check(String id, TransactionEntry transaction) {

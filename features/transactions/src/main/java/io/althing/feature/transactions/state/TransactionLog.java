@@ -9,6 +9,7 @@ import io.althing.feature.transactions.state.model.BranchSpec;
 import io.althing.feature.transactions.state.model.Transaction;
 import io.althing.feature.transactions.state.model.TransactionState;
 import io.althing.platform.encoding.ValueCodec;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.module.ClusterTime;
 import io.althing.store.module.Workspace;
 import java.util.Objects;
@@ -25,6 +26,13 @@ final class TransactionLog {
     /// The size up to which the definition of a branch is stored with its progress. A larger
     /// definition gets its own row, which calls do not rewrite.
     private static final int SMALL_SPEC_BYTES = 512;
+
+    /// The same for [QuickTransactions], whose rows also hold the names of their row locks.
+    private static final int QUICK_SPEC_BYTES = 1_024;
+
+    /// The row locks of a quick transaction are deleted by the report that ends it, and a request
+    /// has up to 100 reports.
+    private static final int QUICK_LOCKS_MAX = 8;
 
     final TransactionReader reader;
     private final Workspace keys;
@@ -98,6 +106,14 @@ final class TransactionLog {
         isChanged = true;
     }
 
+    /// Moves a quick transaction to the ordinary table. Does nothing for other transactions.
+    void makeOrdinary(TransactionEntry transaction) {
+        if (transaction.quick != null) {
+            transaction.needsOrdinaryRow = true;
+            save(transaction);
+        }
+    }
+
     /// Writes the row of the current transaction if it was saved. No transaction is current
     /// afterwards.
     void flush() {
@@ -105,6 +121,8 @@ final class TransactionLog {
             var row = current.row(timerMillis(current));
             if (current.outcome instanceof StoredOutcome old) {
                 OUTCOMES.table().put(keys, current.id(), StoredOutcome.of(current, old.revision(), old.fingerprint()));
+            } else if (current.quick != null) {
+                QuickTransactions.store(keys, current, current.quick, row);
             } else if (current.source == null) {
                 TRANSACTIONS.put(keys, current.id(), row);
             } else {
@@ -129,6 +147,13 @@ final class TransactionLog {
         if (transaction.next != 0) {
             return atOnce();
         }
+        if (isUndecided && keys.featureLevel() >= FeatureLevel.THIRD && transaction.source != null) {
+            // A new computation can give a slightly later deadline, which would move the entry of its index.
+            var old = transaction.source.value();
+            if (old.next() == 0 && old.timerMillis() != 0) {
+                return old.timerMillis();
+            }
+        }
         return isUndecided ? timeoutEndMillis(stored) : 0;
     }
 
@@ -148,10 +173,12 @@ final class TransactionLog {
         save(transaction);
     }
 
-    /// Saves a branch with a new definition. A definition with row locks always gets its own row,
-    /// through which the deletion of the transaction finds the locks.
+    /// Saves a branch with a new definition. A definition with row locks gets its own row, unless
+    /// the transaction is quick.
     void save(TransactionEntry transaction, BranchEntry branch, BranchSpec spec) {
-        boolean isSmall = spec.locks().isEmpty() && ValueCodec.sizeOf(spec) <= SMALL_SPEC_BYTES;
+        boolean isSmall = transaction.quick == null
+                ? spec.locks().isEmpty() && ValueCodec.sizeOf(spec) <= SMALL_SPEC_BYTES
+                : spec.locks().size() <= QUICK_LOCKS_MAX && ValueCodec.sizeOf(spec) <= QUICK_SPEC_BYTES;
         boolean hadOwnRow = branch.spec == null && reader.hasBranch(transaction, branch.number);
         branch.spec = isSmall && !hadOwnRow ? spec : null;
         if (branch.spec == null) {

@@ -8,16 +8,14 @@ import static io.althing.feature.transactions.state.TransactionTables.ENDED;
 import static io.althing.feature.transactions.state.TransactionTables.LOCKS;
 import static io.althing.feature.transactions.state.TransactionTables.NUMBERS;
 import static io.althing.feature.transactions.state.TransactionTables.OUTCOMES;
+import static io.althing.feature.transactions.state.TransactionTables.QUICK_ENDED;
+import static io.althing.feature.transactions.state.TransactionTables.QUICK_OPEN;
 import static io.althing.feature.transactions.state.TransactionTables.RESULTS;
 import static io.althing.feature.transactions.state.TransactionTables.SPECS;
-import static io.althing.feature.transactions.state.TransactionTables.STUCK;
 import static io.althing.feature.transactions.state.TransactionTables.STUCK_CALLS;
 import static io.althing.feature.transactions.state.TransactionTables.TIMERS;
 import static io.althing.feature.transactions.state.TransactionTables.TRANSACTIONS;
 
-import io.althing.feature.transactions.state.TransactionTables.ByState;
-import io.althing.feature.transactions.state.TransactionTables.Call;
-import io.althing.feature.transactions.state.TransactionTables.Timed;
 import io.althing.feature.transactions.state.model.Branch;
 import io.althing.feature.transactions.state.model.BranchSpec;
 import io.althing.feature.transactions.state.model.BranchState;
@@ -31,6 +29,7 @@ import io.althing.platform.state.Timer;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
+import io.althing.store.data.KeyValue;
 import io.althing.store.module.KeyspaceView;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +37,6 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -54,13 +52,16 @@ public final class TransactionReader {
     /// How long expired outcomes may stay, so that one request deletes many of them.
     static final long OUTCOMES_DELAY_MILLIS = 1_000;
 
-    /// How many pending calls one read of their index returns.
-    private static final int CALLS_PER_READ = 128;
+    /// How many unfinished quick transactions [#totals] reads. Any further ones count as active.
+    private static final int QUICK_EXAMINED_MAX = 1_000;
 
     private final KeyspaceView keys;
 
     /// The transaction that was read last. Most callers need the same one several times.
     private @Nullable Row<String, StoredTransaction> last;
+
+    /// The same for [QuickTransactions]. A caller that changes it must call [#forget] afterwards.
+    private @Nullable TransactionEntry lastQuick;
 
     public TransactionReader(KeyspaceView keys) {
         this.keys = keys;
@@ -111,11 +112,42 @@ public final class TransactionReader {
     /// Must be called after the row of a transaction has changed in the view that this reads.
     void forget() {
         last = null;
+        lastQuick = null;
+    }
+
+    /// Returns a quick transaction, or null if there is none.
+    private @Nullable TransactionEntry quick(String transaction) {
+        if (lastQuick == null || !lastQuick.id().equals(transaction)) {
+            lastQuick = QuickTransactions.find(keys, transaction);
+        }
+        return lastQuick;
+    }
+
+    /// Returns the key of the row that now holds a transaction, or of the ordinary row if it has none.
+    private Bytes keyOfRow(String transaction) {
+        if (QuickTransactions.keyOf(keys, transaction) instanceof TransactionTables.ByAge key) {
+            if (QUICK_OPEN.contains(keys, key)) {
+                return QUICK_OPEN.bytesOf(key);
+            }
+            if (QUICK_ENDED.contains(keys, key)) {
+                return QUICK_ENDED.bytesOf(key);
+            }
+        }
+        return TRANSACTIONS.bytesOf(transaction);
+    }
+
+    /// Returns whether the row of a transaction was created at a revision.
+    boolean isCreatedAt(String transaction, long revision) {
+        KeyValue row = keys.get(keyOfRow(transaction));
+        return row != null && row.createRevision() == revision;
     }
 
     /// Returns a transaction, or null if it was not begun or its retention has ended. If its details
     /// are deleted, it has no branches.
     public @Nullable Transaction find(String transaction) {
+        if (quick(transaction) instanceof TransactionEntry quick) {
+            return quick.stored();
+        }
         var row = row(transaction);
         if (row != null) {
             return row.value().transaction();
@@ -125,6 +157,9 @@ public final class TransactionReader {
 
     @Nullable
     TransactionEntry entry(String transaction) {
+        if (quick(transaction) instanceof TransactionEntry quick) {
+            return quick;
+        }
         var row = row(transaction);
         if (row != null) {
             return new TransactionEntry(row);
@@ -278,15 +313,14 @@ public final class TransactionReader {
     /// @param token the token for the next page; empty after the last page
     public record Listed(List<Transaction> transactions, String token) {}
 
-    /// Returns the transaction ids that start with a prefix. The stream is lazy, and reads only the
-    /// rows that are consumed.
+    /// Returns the transaction ids that start with a prefix, in order.
     public Stream<String> ids(String prefix) {
-        return TRANSACTIONS.startingWith(prefix).scan(keys).map(Row::key);
+        return new TransactionLists(keys, this).ids(prefix);
     }
 
     /// Returns the account to which a transaction is charged.
     public long accountOf(String id) {
-        return keys.accountOf(TRANSACTIONS.bytesOf(id));
+        return keys.accountOf(keyOfRow(id));
     }
 
     /// Returns a page of at most `limit` transactions that the caller may read, sorted by id.
@@ -300,12 +334,7 @@ public final class TransactionReader {
             String token,
             int limit,
             Predicate<Transaction> mayRead) {
-        var listedUnder = state == null ? null : TransactionTables.listedUnder(state);
-        if (isStuck || listedUnder == null) {
-            Slice<String, ?> ids = isStuck ? STUCK.all() : TRANSACTIONS.all();
-            return list(ids.afterToken(keys, token), id -> id, state, limit, mayRead);
-        }
-        return list(BY_STATE.where(listedUnder).afterToken(keys, token), ByState::transaction, state, limit, mayRead);
+        return new TransactionLists(keys, this).byId(state, isStuck, token, limit, mayRead);
     }
 
     /// Returns a page of the transactions that the caller may read, with the one that began last
@@ -314,29 +343,13 @@ public final class TransactionReader {
     /// @param state the state of the transactions; null for all states
     public Listed newestFirst(
             @Nullable TransactionState state, String token, int limit, Predicate<Transaction> mayRead) {
-        var all = TransactionTables.BY_AGE.all().afterToken(keys, token);
-        return list(all, TransactionTables.ByAge::transaction, state, limit, mayRead);
+        return new TransactionLists(keys, this).newestFirst(state, token, limit, mayRead);
     }
 
     /// Returns a page of the transactions that ended at or after the given time and that the caller
-    /// may read, sorted by their end time.
+    /// may read, sorted by their end time. [QuickTransactions] are sorted by their beginning instead.
     public Listed endedSince(long millis, String token, int limit, Predicate<Transaction> mayRead) {
-        return list(ENDED.all().from(millis).afterToken(keys, token), Timed::transaction, null, limit, mayRead);
-    }
-
-    private <K, V> Listed list(
-            Slice<K, V> rows,
-            Function<K, String> idOf,
-            @Nullable TransactionState state,
-            int limit,
-            Predicate<Transaction> mayRead) {
-        Function<Row<K, V>, Transaction> read = row -> Objects.requireNonNull(find(idOf.apply(row.key())));
-        var page = rows.page(
-                keys,
-                limit,
-                row -> mayRead.test(read.apply(row)),
-                row -> state == null || read.apply(row).state() == state);
-        return new Listed(page.rows().stream().map(read).toList(), page.token());
+        return new TransactionLists(keys, this).endedSince(millis, token, limit, mayRead);
     }
 
     /// The result of [#due].
@@ -358,7 +371,7 @@ public final class TransactionReader {
     ///     the call. Skipped calls are not read in full
     public Due due(long nowMillis, int limit, BiPredicate<String, CallKey> isLeftOut) {
         var chosen = new ArrayList<CallKey>();
-        long nextMillis = scanCalls(nowMillis, limit, call -> {
+        long nextMillis = DueCallReader.scanCalls(keys, nowMillis, limit, call -> {
             if (!isLeftOut.test(call.participant(), call.key())) {
                 chosen.add(call.key());
             }
@@ -370,6 +383,9 @@ public final class TransactionReader {
             var transaction = transactions.computeIfAbsent(key.transaction(), id -> Objects.requireNonNull(entry(id)));
             if (new DueCallReader(this, key).read(transaction) instanceof DueCall call) {
                 due.add(call);
+                if (transaction.quick != null) {
+                    new DueCallReader(this, key).addOtherCalls(transaction, isLeftOut, due);
+                }
             }
         }
         return new Due(due, nextMillis);
@@ -378,39 +394,7 @@ public final class TransactionReader {
     /// Returns when [#due] next has a call with these arguments, in milliseconds since 1970, or
     /// `Long.MAX_VALUE` if it has none. This is cheap, because it reads only an index.
     public long nextCallMillis(long nowMillis, int limit, BiPredicate<String, CallKey> isLeftOut) {
-        return scanCalls(nowMillis, limit, call -> isLeftOut.test(call.participant(), call.key()));
-    }
-
-    /// Passes up to `limit` due calls of each participant to a visitor, as long as it returns true.
-    ///
-    /// @return `nowMillis` if the visitor has stopped the scan. Otherwise the earliest time at
-    ///     which a further call becomes due, or `Long.MAX_VALUE`
-    private long scanCalls(long nowMillis, int limit, Predicate<Call> visitor) {
-        long nextMillis = Long.MAX_VALUE;
-        String participant = "";
-        int left = 0;
-        for (Slice<Call, ?> rest = CALLS.all(); ; ) {
-            List<Call> calls = rest.keys(keys, CALLS_PER_READ);
-            for (Call call : calls) {
-                if (!call.participant().equals(participant)) {
-                    participant = call.participant();
-                    left = limit;
-                }
-                if (call.dueMillis() > nowMillis) {
-                    nextMillis = Math.min(nextMillis, call.dueMillis());
-                    left = 0;
-                } else if (left > 0) {
-                    left--;
-                    if (!visitor.test(call)) {
-                        return nowMillis;
-                    }
-                }
-            }
-            if (calls.size() < CALLS_PER_READ) {
-                return nextMillis;
-            }
-            rest = left == 0 ? CALLS.all().after(participant) : CALLS.all().after(calls.getLast());
-        }
+        return DueCallReader.scanCalls(keys, nowMillis, limit, call -> isLeftOut.test(call.participant(), call.key()));
     }
 
     /// Returns the next time at which [TransactionOperation.RunDue] has work, in milliseconds since
@@ -421,6 +405,7 @@ public final class TransactionReader {
         long dueMillis = Math.min(timerMillis, OUTCOMES.expiryMillis(keys, keepMillis + OUTCOMES_DELAY_MILLIS));
         long workKeptMillis = keepMillis + TransactionsModule.WORK_KEPT_MILLIS + OUTCOMES_DELAY_MILLIS;
         dueMillis = Math.min(dueMillis, TransactionTables.WORK.expiryMillis(keys, workKeptMillis));
+        dueMillis = Math.min(dueMillis, QuickTransactions.dueMillis(keys, keepMillis));
         long endedMillis = Timer.nextMillis(ENDED, keys);
         if (endedMillis == Long.MAX_VALUE) {
             return dueMillis;
@@ -443,11 +428,16 @@ public final class TransactionReader {
     /// Returns the counts for metrics. This is cheap.
     public Totals totals() {
         int active = DEADLINES.all().count(keys);
+        int quickCommitting = (int) QUICK_OPEN.all().values(keys, QUICK_EXAMINED_MAX).stream()
+                .filter(row -> row.transaction().state() == TransactionState.COMMITTING)
+                .count();
         return new Totals(
-                active,
-                BY_STATE.where(TransactionState.ACTIVE).count(keys) - active,
+                active + QUICK_OPEN.all().count(keys) - quickCommitting,
+                BY_STATE.where(TransactionState.ACTIVE).count(keys) - active + quickCommitting,
                 BY_STATE.where(TransactionState.ROLLING_BACK).count(keys),
-                ENDED.all().count(keys) + OUTCOMES.table().all().count(keys),
+                ENDED.all().count(keys)
+                        + OUTCOMES.table().all().count(keys)
+                        + QUICK_ENDED.all().count(keys),
                 STUCK_CALLS.all().count(keys));
     }
 
@@ -468,15 +458,15 @@ public final class TransactionReader {
         return CALLS.all().range();
     }
 
-    /// Returns the keys to watch for changes of [#runDueMillis]. Row locks are omitted, because it
-    /// is soon enough to check their number when the next transaction ends.
+    /// Returns the keys to watch for changes of [#runDueMillis].
     public static KeyRange changesOfRunDue() {
-        return new KeyRange(DEADLINES.all().range().from(), TIMERS.all().range().to());
+        return new KeyRange(
+                DEADLINES.all().range().from(), QUICK_ENDED.all().range().to());
     }
 
     /// Returns the key that changes with the state of a transaction, and with each outcome of a
-    /// call.
-    public static KeyRange changesOf(String transaction) {
-        return KeyRange.single(TRANSACTIONS.bytesOf(transaction));
+    /// call. A change can move the transaction to another key, so call this again after each change.
+    public KeyRange changesOf(String transaction) {
+        return KeyRange.single(keyOfRow(transaction));
     }
 }

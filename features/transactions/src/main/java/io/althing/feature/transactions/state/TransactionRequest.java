@@ -12,7 +12,8 @@ import java.util.List;
 /// @param isByHand whether an operator decides instead of the application. Such decisions are also
 ///     recorded in the audit log
 /// @param isNew whether the request is refused unless it creates all transactions that it names. A
-///     commit sets this, because it must not succeed without the sagas that it begins
+///     commit sets this, because it must not succeed without the sagas that it begins. Seata's
+///     protocol sets it, because two issued ids can be equal
 public record TransactionRequest(
         String user,
         boolean isByHand,

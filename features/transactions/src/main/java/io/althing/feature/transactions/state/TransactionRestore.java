@@ -15,6 +15,8 @@ public final class TransactionRestore {
     public static TeamRestore rules() {
         var rules = ofTransaction(TeamRestore.of(), TransactionTables.TRANSACTIONS, id -> id);
         rules = ofTransaction(rules, TransactionTables.OUTCOMES.table(), id -> id);
+        rules = ofTransaction(rules, TransactionTables.QUICK_OPEN, TransactionTables.ByAge::transaction);
+        rules = ofTransaction(rules, TransactionTables.QUICK_ENDED, TransactionTables.ByAge::transaction);
         rules = ofTransaction(rules, TransactionTables.WORK.table(), TransactionTables.WorkKey::transaction);
         rules = ofTransaction(rules, TransactionTables.NUMBERS, CallKey::transaction);
         rules = ofTransaction(rules, TransactionTables.SPECS, TransactionTables.BranchId::transaction);
@@ -38,12 +40,23 @@ public final class TransactionRestore {
                     TeamRestore.require(
                             !isUnfinished(keys, idOf.apply(key)) && (wanted == null || !table.contains(keys, key)),
                             "the transaction has gone on since");
+                    TeamRestore.require(
+                            wanted == null || !hasMoved(keys, table, idOf.apply(key)),
+                            "the transaction has gone on since");
                     TeamRestore.copy(table, keys, key, wanted);
                 })
                 .lasting(table);
     }
 
+    /// Returns whether a quick transaction from an export is now stored in another table.
+    private static boolean hasMoved(KeyspaceView keys, Table<?, ?> table, String id) {
+        return table == TransactionTables.QUICK_ENDED && new TransactionReader(keys).find(id) != null;
+    }
+
     private static boolean isUnfinished(KeyspaceView keys, String id) {
+        if (QuickTransactions.find(keys, id) instanceof TransactionEntry quick) {
+            return !quick.state.isOver();
+        }
         return TransactionTables.TRANSACTIONS.get(keys, id) instanceof StoredTransaction stored
                 && !stored.transaction().state().isOver();
     }

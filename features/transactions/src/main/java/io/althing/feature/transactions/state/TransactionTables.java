@@ -46,7 +46,7 @@ final class TransactionTables {
     static final Table<ByState, Empty> BY_STATE = Table.ofKeys(15, "by state", ByState.class);
 
     /// The active transactions, by the time at which they are rolled back; [Long#MAX_VALUE] for
-    /// never. This table and the next two are watched as one range, so keep their numbers together.
+    /// never.
     static final Table<Timed, Empty> DEADLINES = Table.ofKeys(1, "deadlines", Timed.class);
 
     /// The finished transactions, sorted by their end time.
@@ -134,8 +134,40 @@ final class TransactionTables {
             FeatureLevel.SECOND,
             Work::enteredMillis);
 
-    static final List<Table<?, ?>> ALL =
-            List.of(TRANSACTIONS, NUMBERS, SPECS, BRANCHES, RESULTS, BARRIER, LOCKS, OUTCOMES.table(), WORK.table());
+    /// The unfinished [QuickTransactions]. Only the first pending call of each has an entry in
+    /// [#CALLS], and [TransactionReader#due] finds the other calls through that entry.
+    static final Table<ByAge, StoredTransaction> QUICK_OPEN = Table.of(
+                    22, "quick transactions", ByAge.class, StoredTransaction.class)
+            .since(FeatureLevel.THIRD)
+            .indexedBy(CALLS, TransactionTables::firstCall)
+            .retention(Retention.automatic("The transaction ends, or moves to the table `transactions` after 1 s."));
+
+    /// A committed quick transaction. Exactly one of the fields is set.
+    record QuickEnd(
+            @Nullable StoredTransaction details, @Nullable StoredOutcome outcome) {}
+
+    static final Table<ByAge, QuickEnd> QUICK_ENDED = Table.of(23, "quick commits", ByAge.class, QuickEnd.class)
+            .since(FeatureLevel.THIRD)
+            .retention(Retention.automatic("The transaction ended 24 hours ago (`--transaction-retention`)."));
+
+    /// The key of the newest row of [#QUICK_ENDED] that was reduced to its outcome.
+    static final Table<Integer, ByAge> QUICK_REDUCED = Table.of(24, "quick commits reduced", Integer.class, ByAge.class)
+            .since(FeatureLevel.THIRD)
+            .retention(Retention.fixedRows(1));
+
+    static final List<Table<?, ?>> ALL = List.of(
+            TRANSACTIONS,
+            NUMBERS,
+            SPECS,
+            BRANCHES,
+            RESULTS,
+            BARRIER,
+            LOCKS,
+            OUTCOMES.table(),
+            WORK.table(),
+            QUICK_OPEN,
+            QUICK_ENDED,
+            QUICK_REDUCED);
 
     private TransactionTables() {}
 
@@ -179,6 +211,15 @@ final class TransactionTables {
             }
         }
         return calls;
+    }
+
+    private static List<Call> firstCall(ByAge key, StoredTransaction row) {
+        for (StoredBranch branch : row.firstBranches()) {
+            if (branch.dueMillis() != 0) {
+                return List.of(call(key.transaction(), branch));
+            }
+        }
+        return List.of();
     }
 
     private static Call call(String id, StoredBranch branch) {

@@ -104,7 +104,7 @@ final class TransactionWriter {
     /// Returns the account of the user who began a transaction. It is charged for storing the
     /// answers of the participants.
     private long accountOf(String transaction) {
-        return keys.accountOf(TransactionTables.TRANSACTIONS.bytesOf(transaction));
+        return log.reader.accountOf(transaction);
     }
 
     private TransactionEntry undecided(String id) {
@@ -127,6 +127,7 @@ final class TransactionWriter {
             return;
         }
         long deadline = begin.timeoutMillis() == 0 ? 0 : log.time().dates().after(begin.timeoutMillis());
+        String team = keys.hasShares() ? keys.auth().ownerOfName(begin.application()) : "";
         var transaction = new TransactionEntry(
                 new Transaction(
                         begin.transaction(),
@@ -145,7 +146,8 @@ final class TransactionWriter {
                         ""),
                 begin.distinctBranches().size(),
                 begin.isSubmitted(),
-                keys.hasShares() ? keys.auth().ownerOfName(begin.application()) : "");
+                team,
+                QuickTransactions.placeOfNew(keys, begin, team));
         begun = new TransactionRequest.Done(0, transaction.stored().beganMillis());
         for (BranchSpec spec : begin.branches()) {
             addBranch(transaction, spec, false);
@@ -314,6 +316,7 @@ final class TransactionWriter {
                     .of(enter.branch());
         }
         BARRIER.add(keys, key);
+        log.makeOrdinary(transaction);
     }
 
     /// Records the work of a branch beyond the end of its transaction, or refuses the action if an

@@ -35,6 +35,7 @@ public final class TransactionsModule extends TypedStateMachine<TransactionReque
 
     /// The maximum number of finished transactions whose details are kept. Beyond it, the oldest are
     /// reduced to a [StoredOutcome], in groups of [TransactionReader#SURPLUS_MIN] or more.
+    /// [QuickTransactions] have the same maximum of their own.
     @Limit(
             of = "finished transactions whose branches are kept",
             per = Limit.Per.CLUSTER,
@@ -84,8 +85,7 @@ public final class TransactionsModule extends TypedStateMachine<TransactionReque
     }
 
     private static void requireCreated(String id, Workspace keys) {
-        var row = TransactionTables.TRANSACTIONS.row(keys, id);
-        if (row == null || row.createRevision() != keys.nextRevision()) {
+        if (!new TransactionReader(keys).isCreatedAt(id, keys.nextRevision())) {
             throw TransactionRefusal.EXISTS.because("the saga " + ScopedIds.shown(id)
                     + " was begun before, so the commit has changed nothing: give each saga an id of its own");
         }

@@ -8,6 +8,7 @@ import io.althing.feature.transactions.state.TransactionOperation.ReportTry;
 import io.althing.feature.transactions.state.TransactionRequest;
 import io.althing.feature.transactions.state.model.BranchCall;
 import io.althing.feature.transactions.state.model.BranchSpec;
+import io.althing.feature.transactions.state.model.IssuedIds;
 import io.althing.feature.transactions.state.model.RetryPolicy;
 import io.althing.feature.transactions.state.model.TransactionKind;
 import io.althing.simulation.check.Checks;
@@ -32,6 +33,16 @@ final class Applications {
 
     private static final int ROWS = 4;
 
+    private static final List<TransactionKind> KINDS = List.of(
+            TransactionKind.SAGA,
+            TransactionKind.SAGA,
+            TransactionKind.SAGA,
+            TransactionKind.TCC,
+            TransactionKind.TCC,
+            TransactionKind.AT,
+            TransactionKind.AT,
+            TransactionKind.MESSAGE);
+
     private final SimScheduler scheduler;
     private final TransactionMembers members;
     private final SimParticipants participants;
@@ -53,6 +64,9 @@ final class Applications {
     /// If true, the applications begin no more transactions.
     boolean isClosed;
 
+    /// If true, the transactions of the kind AT have ids and timeouts like those of Seata's clients.
+    boolean hasIssuedIds;
+
     private void pause(int client, RandomGenerator random) {
         scheduler.after(random.nextLong(pauseNanosMax), () -> {
             if (!isClosed) {
@@ -67,24 +81,19 @@ final class Applications {
         private final RandomGenerator random;
         private final SimulatedTransaction transaction;
         private final int branches;
+        private final boolean isIssued;
         private boolean isTriedWell = true;
         private boolean isReportMissing;
 
         Run(int client, RandomGenerator random) {
             this.client = client;
             this.random = random;
-            var kind = new TransactionKind[] {
-                        TransactionKind.SAGA,
-                        TransactionKind.SAGA,
-                        TransactionKind.SAGA,
-                        TransactionKind.TCC,
-                        TransactionKind.TCC,
-                        TransactionKind.AT,
-                        TransactionKind.AT,
-                        TransactionKind.MESSAGE
-                    }
-                    [random.nextInt(8)];
-            this.transaction = new SimulatedTransaction("t" + ++number, kind);
+            var kind =
+                    hasIssuedIds && random.nextBoolean() ? TransactionKind.AT : KINDS.get(random.nextInt(KINDS.size()));
+            this.isIssued = hasIssuedIds && kind == TransactionKind.AT;
+            number++;
+            String id = isIssued ? IssuedIds.of("member:8091", scheduler.nowMillis(), number) : "t" + number;
+            this.transaction = new SimulatedTransaction(id, kind);
             this.branches = random.nextInt(2, 5);
         }
 
@@ -100,7 +109,7 @@ final class Applications {
                     transaction.id,
                     transaction.kind,
                     "app",
-                    random.nextLong(1_000, 4_000),
+                    random.nextLong(1_000, 4_000) + (isIssued ? 2_000 : 0),
                     isSaga && random.nextInt(4) == 0 ? IMPATIENT : RETRY,
                     isMessage ? new BranchCall("worker:sender", "check", 1_000) : null,
                     specs,
@@ -151,8 +160,10 @@ final class Applications {
                     .toList();
             var work = new BranchWork(name, before);
             if (transaction.kind == TransactionKind.AT) {
-                work.rows.put("row " + random.nextInt(ROWS), "");
-                work.rows.put("row " + random.nextInt(ROWS), "");
+                // Most of Seata's branches must get their locks, or hardly any transaction would commit.
+                int rows = isIssued && random.nextInt(8) > 0 ? 256 * ROWS : ROWS;
+                work.rows.put("row " + random.nextInt(rows), "");
+                work.rows.put("row " + random.nextInt(rows), "");
             }
             transaction.branches.put(name, work);
             String target = "worker:" + random.nextInt(3);

@@ -46,6 +46,11 @@ public final class TransactionWorkload {
         }
     }
 
+    /// Makes most transactions like those of Seata's clients, which feature level 3 stores apart.
+    public void issueIds() {
+        applications.hasIssuedIds = true;
+    }
+
     /// Starts an operator who ends transactions by hand. It needs feature level 3.
     ///
     /// @param log returns the transaction log as the operator sees it

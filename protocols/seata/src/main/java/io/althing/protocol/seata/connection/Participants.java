@@ -151,6 +151,12 @@ public final class Participants implements ParticipantCaller {
         return outcome;
     }
 
+    /// The commit of an AT branch only deletes undo logs, and its client already has the response.
+    @Override
+    public boolean isAwaited(DueCall due) {
+        return BranchTarget.of(due.call()).type() != BranchType.AT;
+    }
+
     /// Returns whether [#call] can handle this call here: either a suitable application is
     /// connected, or none is needed.
     boolean canFinish(DueCall due) {

@@ -17,9 +17,19 @@ record ClientTransactions(TransactionAccess access, Retries retries) {
     /// @param operation creates the operation. If it throws an [IllegalArgumentException], the
     ///     future fails with that exception
     CompletableFuture<Long> write(Client client, Supplier<TransactionOperation> operation) {
+        return send(operation, checked -> access.write(client.caller(), checked));
+    }
+
+    /// Works like [#write] for the beginning of a transaction, and fails if its id exists.
+    CompletableFuture<Long> beginNew(Client client, Supplier<TransactionOperation> begin) {
+        return send(begin, checked -> access.beginNew(client.caller(), checked));
+    }
+
+    private CompletableFuture<Long> send(
+            Supplier<TransactionOperation> operation, Function<TransactionOperation, CompletableFuture<Long>> write) {
         try {
             TransactionOperation checked = operation.get();
-            return retries.whileOverloaded(() -> access.write(client.caller(), checked));
+            return retries.whileOverloaded(() -> write.apply(checked));
         } catch (IllegalArgumentException e) {
             return CompletableFuture.failedFuture(e);
         }

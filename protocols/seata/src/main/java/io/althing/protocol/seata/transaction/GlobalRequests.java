@@ -3,10 +3,13 @@ package io.althing.protocol.seata.transaction;
 import io.althing.api.mapping.StageFailures;
 import io.althing.feature.transactions.state.TransactionOperation;
 import io.althing.feature.transactions.state.TransactionRefusal;
+import io.althing.feature.transactions.state.model.IssuedIds;
 import io.althing.feature.transactions.state.model.RetryPolicy;
 import io.althing.feature.transactions.state.model.Transaction;
 import io.althing.feature.transactions.state.model.TransactionKind;
+import io.althing.node.Member;
 import io.althing.platform.ProtocolContext;
+import io.althing.store.cluster.FeatureLevel;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -35,6 +38,10 @@ final class GlobalRequests {
     /// send the decision again.
     private static final long DECIDE_SECONDS_MAX = 25;
 
+    /// How many ids to try for one transaction. At 10,000 transactions a second, one id in 400,000 is
+    /// already in use.
+    private static final int ID_ATTEMPTS = 4;
+
     private final ProtocolContext context;
     private final ClientTransactions log;
     private final SecondPhase secondPhase;
@@ -48,8 +55,7 @@ final class GlobalRequests {
     /// Begins a transaction. Its id starts with the address of this member. Clients prefer that
     /// address for the transaction's later requests, and use another member if this member fails.
     CompletableFuture<GlobalBeginResponse> begin(Client client, GlobalBeginRequest request) {
-        String xid = client.memberAddress() + ":" + context.member().randomId();
-        return log.write(client, () -> begin(client, xid, request)).handle((_, failure) -> {
+        return beginWithNewId(client, request, ID_ATTEMPTS).handle((xid, failure) -> {
             var response = new GlobalBeginResponse();
             if (failure != null) {
                 return Failures.response(response, failure, TransactionExceptionCode.BeginFailed);
@@ -58,6 +64,21 @@ final class GlobalRequests {
             response.setXid(xid);
             return response;
         });
+    }
+
+    /// Issues an id, begins the transaction, and returns the id.
+    private CompletableFuture<String> beginWithNewId(Client client, GlobalBeginRequest request, int attempts) {
+        Member member = context.member();
+        if (member.store().membership().featureLevel() < FeatureLevel.THIRD) {
+            String xid = client.memberAddress() + ":" + member.randomId();
+            return log.write(client, () -> begin(client, xid, request)).thenApply(_ -> xid);
+        }
+        String xid = IssuedIds.of(client.memberAddress(), member.clusterClock().millis(), member.randomId());
+        return log.beginNew(client, () -> begin(client, xid, request))
+                .thenApply(_ -> xid)
+                .exceptionallyCompose(failure -> attempts > 1 && Failures.is(TransactionRefusal.EXISTS, failure)
+                        ? beginWithNewId(client, request, attempts - 1)
+                        : CompletableFuture.failedFuture(failure));
     }
 
     private static TransactionOperation begin(Client client, String xid, GlobalBeginRequest request) {

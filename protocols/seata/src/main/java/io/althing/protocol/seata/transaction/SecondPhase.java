@@ -12,6 +12,7 @@ import io.althing.platform.controller.ControllerContext;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.read.ChangeFeed;
 import io.althing.platform.waiting.WaitingCall;
+import io.althing.store.data.KeyRange;
 import io.althing.store.watch.WatchHub;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
@@ -41,7 +42,8 @@ final class SecondPhase {
     /// @param isFinal whether to respond with this status now, because further waiting is unlikely
     ///     to help
     /// @param revision the revision of the state that was read
-    private record Progress(GlobalStatus status, boolean isFinal, long revision) {}
+    /// @param row the key that changes next
+    private record Progress(GlobalStatus status, boolean isFinal, long revision, KeyRange row) {}
 
     SecondPhase(ProtocolContext context, TransactionAccess access) {
         this.context = context;
@@ -79,6 +81,12 @@ final class SecondPhase {
         WaitingCall<GlobalStatus> call =
                 context.waitingCalls().of(observer(result, () -> known.get().status()), metrics, () -> {});
         call.setTimeout(WAIT_MILLIS_MAX, () -> call.onNext(known.get().status()));
+        watch(xid, first, call, known);
+        return result;
+    }
+
+    /// Watches the row that holds the transaction at `from`, and follows it if it moves.
+    private void watch(String xid, Progress from, WaitingCall<GlobalStatus> call, AtomicReference<Progress> known) {
         Runnable check = () -> Background.logFailure(read(xid).whenComplete((progress, failure) -> {
             if (failure != null) {
                 call.onError(failure);
@@ -86,16 +94,18 @@ final class SecondPhase {
                 call.onNext(progress.status());
             } else {
                 known.accumulateAndGet(progress, (old, next) -> next.revision() > old.revision() ? next : old);
+                if (!progress.row().equals(from.row())) {
+                    context.watchExecutor().execute(() -> watch(xid, progress, call, known));
+                }
             }
         }));
         WatchHub hub = context.member().store().watches(TransactionsModule.NUMBER);
         call.hold(() -> new ChangeFeed(
                 hub,
                 context.waitingCalls().callbackExecutor(),
-                TransactionReader.changesOf(xid),
-                first.revision() + 1,
+                from.row(),
+                from.revision() + 1,
                 ChangeFeed.waking(check, hub::revision))::close);
-        return result;
     }
 
     private static StreamObserver<GlobalStatus> observer(
@@ -119,17 +129,19 @@ final class SecondPhase {
 
     private static Progress progress(TransactionReader reader, String xid) {
         var transaction = reader.find(xid);
+        KeyRange row = reader.changesOf(xid);
         if (transaction == null) {
-            return new Progress(GlobalStatus.Finished, true, reader.revision());
+            return new Progress(GlobalStatus.Finished, true, reader.revision(), row);
         }
         if (transaction.state() == TransactionState.COMMITTING && isVisible(reader.pendingSpecs(xid))) {
-            return new Progress(GlobalStatus.Committed, true, reader.revision());
+            return new Progress(GlobalStatus.Committed, true, reader.revision(), row);
         }
         int failures = reader.mostFailures(xid);
         return new Progress(
                 SeataStatuses.of(transaction, failures),
                 transaction.state().isOver() || failures >= FAILURES_MAX,
-                reader.revision());
+                reader.revision(),
+                row);
     }
 
     /// Returns whether the changes of the branches are already visible. That is true in AT mode,
