@@ -407,7 +407,7 @@ class ArchitectureRulesTest {
                 "server\\.traffic\\..*",
                 "protocol\\.nacos\\.wire\\.PayloadMarshaller",
                 // Clients.
-                ".*\\.(GrpcCaller|EndpointOptions|StatusCommand|WaitReadyCommand)");
+                ".*\\.(GrpcCaller|EndpointOptions|StatusCommand|TrainingConnection|WaitReadyCommand)");
         check(noClasses()
                 .that()
                 .resideInAnyPackage(

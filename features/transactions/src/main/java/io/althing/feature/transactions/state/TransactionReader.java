@@ -24,12 +24,10 @@ import io.althing.feature.transactions.state.model.DueCall;
 import io.althing.feature.transactions.state.model.Transaction;
 import io.althing.feature.transactions.state.model.TransactionState;
 import io.althing.platform.state.Row;
-import io.althing.platform.state.Slice;
 import io.althing.platform.state.Timer;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
-import io.althing.store.data.KeyValue;
 import io.althing.store.module.KeyspaceView;
 import java.util.ArrayList;
 import java.util.List;
@@ -138,7 +136,10 @@ public final class TransactionReader {
 
     /// Returns whether the row of a transaction was created at a revision.
     boolean isCreatedAt(String transaction, long revision) {
-        KeyValue row = keys.get(keyOfRow(transaction));
+        Row<?, ?> row = TRANSACTIONS.row(keys, transaction);
+        if (row == null && QuickTransactions.keyOf(keys, transaction) instanceof TransactionTables.ByAge key) {
+            row = QUICK_OPEN.contains(keys, key) ? QUICK_OPEN.row(keys, key) : QUICK_ENDED.row(keys, key);
+        }
         return row != null && row.createRevision() == revision;
     }
 
