@@ -200,7 +200,7 @@ final class QuickTransactions {
         }
         var detailed = detailed(keys);
         int count = detailed.count(keys);
-        int surplus = Math.min(surplus(count, overMax), ROWS_MAX);
+        int surplus = Math.min(surplus(count, Math.max(overMax, 0)), ROWS_MAX);
         if (surplus == 0) {
             return;
         }
