@@ -9,11 +9,15 @@ import io.althing.client.Althing;
 import io.althing.server.bootstrap.ForcedNewCluster;
 import io.althing.server.config.ServerConfig;
 import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.ChildProgram;
+import io.althing.testkit.process.FileTrees;
 import io.althing.testkit.process.Polling;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,6 +28,14 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(240)
 @Tag("extended")
 class TwoHistoriesTest {
+    /// The exit code of a member that refuses to run.
+    private static final int REFUSED = 3;
+
+    /// The writes that only the stopped member has. They outnumber the entries of the other
+    /// history, so that member appends none of those, even if both histories have the same term.
+    private static final List<String> LAST_COPIES =
+            IntStream.range(0, 20).mapToObj("key/stopped-%02d"::formatted).toList();
+
     @TempDir
     Path folder;
 
@@ -208,6 +220,98 @@ class TwoHistoriesTest {
             ok(ctl, "member", "add", "m1", "--peer-urls=http://127.0.0.1:" + cluster.peerPort(1));
             cluster.withFlags("--initial-cluster-state=existing").restart(1);
             cluster.awaitServing(1);
+        }
+    }
+
+    /// Follows "When the leader lacks committed writes" in docs/operate/members.md.
+    @Test
+    @Tag("thorough")
+    @Timeout(600)
+    void theHistoryOfAStoppedMemberIsKeptAndTheOtherHistoryIsRestorable() throws Exception {
+        try (TestCluster cluster = TestCluster.ofProcesses(folder, 3).startAll()) {
+            int keeper = cluster.leader();
+            int reverted = (keeper + 1) % 3;
+            int behind = (keeper + 2) % 3;
+            electLeaderWithOldCopy(cluster, keeper, reverted, behind);
+
+            cluster.restart(keeper);
+            assertThat(ChildProgram.awaitExit(cluster.process(keeper))).isEqualTo(REFUSED);
+            assertThat(Files.readString(cluster.log(keeper))).contains("may be the last copy");
+            assertThat(ok(ctlAt(cluster, behind), "history", "compare", cluster.directory(keeper))
+                            .out())
+                    .containsSubsequence("key key/stopped-", "The cluster at", "key key/running: written");
+
+            cluster.stop(reverted);
+            cluster.stop(behind);
+            cluster.withFlags(
+                    member -> List.of(member == keeper ? "--force-new-cluster" : "--initial-cluster-state=existing"));
+            cluster.restart(keeper);
+            cluster.awaitServing(keeper);
+            CliRunner ctl = ctlAt(cluster, keeper);
+            assertThat(served(ctl)).contains("key/shared").contains(LAST_COPIES).doesNotContain("key/running");
+
+            for (int other : List.of(reverted, behind)) {
+                Ran setAside = ok(ctl, "history", "set-aside", cluster.directory(other), "--yes");
+                assertThat(setAside.err()).contains("key key/running: written");
+                assertThat(servedAfterRestore(cluster.directory(other).resolve("quarantine-1")))
+                        .contains("key/shared", "key/running")
+                        .doesNotContain("key/stopped-");
+            }
+            ok(ctl, "member", "add", "m" + behind, "--peer-urls=http://127.0.0.1:" + cluster.peerPort(behind));
+            cluster.restart(behind);
+            cluster.awaitServing(behind);
+        }
+    }
+
+    /// Leaves `keeper` stopped with the only copy of [#LAST_COPIES], while the other two members
+    /// serve without these writes. `behind` stops before the old copy is taken, so it cannot notice
+    /// the revert.
+    private void electLeaderWithOldCopy(TestCluster cluster, int keeper, int reverted, int behind) throws IOException {
+        put(ctlAt(cluster, keeper), "key/shared");
+        cluster.awaitEqualStates();
+        cluster.kill(behind);
+        cluster.kill(reverted);
+        Path oldCopy = Files.createDirectory(folder.resolve("old-copy"));
+        FileTrees.copy(cluster.directory(reverted), oldCopy);
+        cluster.restart(reverted);
+        cluster.awaitServing(reverted);
+        LAST_COPIES.forEach(key -> put(ctlAt(cluster, keeper), key));
+        cluster.kill(reverted);
+        // A graceful stop saves what this member has heard from the reverted one.
+        cluster.stop(keeper);
+
+        FileTrees.delete(cluster.directory(reverted));
+        Files.move(oldCopy, cluster.directory(reverted));
+        cluster.restart(reverted);
+        cluster.restart(behind);
+        cluster.awaitServing(reverted);
+        cluster.awaitServing(behind);
+        put(ctlAt(cluster, behind), "key/running");
+    }
+
+    private static CliRunner ctlAt(TestCluster cluster, int member) {
+        return CliRunner.of(cluster).with("ALTHING_ENDPOINTS", cluster.url(member));
+    }
+
+    /// Writes a key with its name as the value. Retries, because an election may be under way.
+    private static void put(CliRunner ctl, String key) {
+        Polling.await(key + " is written", () -> ctl.run("put", key, key).code() == 0);
+    }
+
+    private static String served(CliRunner ctl) {
+        return ok(ctl, "get", "--prefix", "key/").out();
+    }
+
+    /// Restores a quarantine directory as a separate cluster, and returns the keys that it serves.
+    private static String servedAfterRestore(Path quarantine) {
+        try (TestCluster restored = TestCluster.inJvm(1, "--initial-cluster-state=existing")) {
+            CliRunner ctl = CliRunner.of(restored);
+            String peerUrl = "http://127.0.0.1:" + restored.peerPort(0);
+            String restore = "snapshot restore " + quarantine + " --name=m0 --data-dir=" + restored.directory(0)
+                    + " --initial-cluster=m0=" + peerUrl + " --initial-advertise-peer-urls=" + peerUrl;
+            ok(ctl, (Object[]) restore.split(" "));
+            restored.startAll();
+            return served(ctl);
         }
     }
 }

@@ -53,6 +53,7 @@ record SimOperator(
         if (!stopped.isEmpty() && (cluster.leader().isEmpty() || random.nextBoolean())) {
             reached.add("kept the stopped member");
             // The recovery takes the stopped member's files, and the others' files are set aside.
+            // This only models the remedy. TwoHistoriesTest executes it with real members.
             cluster.up().forEach(member -> keys.addAll(keysOnDisk(member)));
             return keys;
         }
