@@ -1,5 +1,6 @@
 package io.althing.simulation.command;
 
+import io.althing.simulation.script.SimulationScript;
 import java.io.Console;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -18,7 +19,7 @@ final class SimulationOptions {
     /// How many seeds to run; 0 for none.
     long seeds;
 
-    long from = 1;
+    long from = SimulationScript.FIRST_COMPLETE_SEED;
     int threads = Runtime.getRuntime().availableProcessors();
     boolean isTraced;
     boolean withMessages;
@@ -51,6 +52,7 @@ final class SimulationOptions {
                    ./althing sim month [--days N] [--bursts-per-day N] [--seed S] [--without-controllers FEATURE]
 
               --seeds N      run N simulated clusters, each generated from its seed; shrink the first that fails
+              --from S       the first of these seeds; by default the first that has all faults and checks
               --seed S       run one seed
               --script FILE  run a script
               --trace        print every event; with --messages also the messages between members

@@ -20,6 +20,10 @@ public record SimulationScript(long seed, SimConditions simConditions, List<Sche
     /// with an old copy of their disk.
     public static final long FIRST_OLD_COPY_SEED = 10_000;
 
+    /// The first seed that leaves out no workload, fault or check. `./althing sim --seeds N` starts
+    /// here, so this must be the highest of the limits above.
+    public static final long FIRST_COMPLETE_SEED = FIRST_OLD_COPY_SEED;
+
     public SimulationScript {
         scheduledFaults = List.copyOf(scheduledFaults);
     }

@@ -56,6 +56,20 @@ class OldCopySimulationTest {
         }
     }
 
+    /// These are the runs of `./althing sim --seeds 50`. The members check each other's promises in
+    /// all of them, also in those without an old copy.
+    @Test
+    @Tag("thorough")
+    void theFirstSeedsWithAllFaultsAndChecksPass() {
+        long first = SimulationScript.FIRST_COMPLETE_SEED;
+        for (long seed = first; seed < first + 50; seed++) {
+            var result = Simulation.run(SimulationScript.draw(seed), TraceListener.NONE);
+            assertThat(result.failure())
+                    .as("./althing sim --seed %d --trace", seed)
+                    .isNull();
+        }
+    }
+
     private Set<String> runSeeds(long first, long last) {
         Set<String> reached = new TreeSet<>();
         List<String> failures = new ArrayList<>();
