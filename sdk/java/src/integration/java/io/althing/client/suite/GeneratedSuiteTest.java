@@ -188,9 +188,10 @@ class GeneratedSuiteTest {
         });
     }
 
+    /// The example is the first one in docs/use/exactly-once.md.
     @Test
     @Tag("thorough")
-    void theExampleOfTheReadmeQueuesForItsHotKey() {
+    void theExactlyOnceExampleQueuesForItsHotKey() {
         drivers.each(driver -> {
             createOrders(driver.name());
             driver.call("sell orders @");
