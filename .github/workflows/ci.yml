@@ -37,6 +37,8 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
+      - name: Allow user namespaces, which ReachabilityTest needs and Ubuntu restricts
+        run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: .ci/run
       - name: Keep the test reports of a failed run
         if: failure()

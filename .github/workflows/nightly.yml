@@ -63,10 +63,12 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
+      - name: Allow user namespaces, which ReachabilityTest needs and Ubuntu restricts
+        run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: .ci/run ${{ matrix.level }} ${{ matrix.folders }}
       - name: Run the tests of containers, which need root
         if: contains(matrix.folders, 'kubernetes') && matrix.level == '--thorough'
-        run: sudo -E env "PATH=$PATH" .ci/run --only ContainerNodeTest
+        run: sudo -E env "PATH=$PATH" .ci/run --only ContainerNodeTest,PodConfinementTest,ContainerdDefaultsTest
       - name: Run the tests of memory limits, which need root
         if: matrix.folders == 'verification/acceptance' && matrix.level == '--thorough'
         run: sudo -E env "PATH=$PATH" .ci/run --only ContainerMemoryTest
