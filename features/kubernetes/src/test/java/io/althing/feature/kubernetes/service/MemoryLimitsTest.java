@@ -24,6 +24,7 @@ import io.althing.store.memory.MemoryPools;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -208,18 +209,54 @@ class MemoryLimitsTest {
 
     @Test
     void allNamespacesOfATeamTakeAtMostHalfOfThePool() {
-        List.of("shop", "shop-eu", "bank")
-                .forEach(name -> solo.api
-                        .create(ApiResource.NAMESPACES, ApiResource.NAMESPACES.newObject("", name), OPTIONS)
-                        .join());
-        var added = new CompletableFuture<Object>();
-        solo.member.write(new AuthChange.PutTeam("shop", true, List.of(), List.of(), List.of()), added::complete);
-        added.join();
+        List.of("shop", "shop-eu", "bank").forEach(this::addNamespace);
+        addTeam("shop");
         ObjectApi api = withHeap(48 << 20);
         api.create(ROLES, role("shop", "first", 30_000), OPTIONS).join();
 
         assertThat(failureOf(api.create(ROLES, role("shop-eu", "second", 30_000), OPTIONS)))
                 .hasMessageContaining("exceeded quota");
         api.create(ROLES, role("bank", "first", 30_000), OPTIONS).join();
+    }
+
+    @Test
+    void twoTeamsLeaveRoomForRootAndForSmallTeams() {
+        solo.create(MAPS, "first", "{}");
+        List.of("shop", "bank", "lab").forEach(this::addNamespace);
+        List.of("shop", "bank", "lab").forEach(this::addTeam);
+        ObjectApi api = withHeap(48 << 20);
+        assertThat(fill(api, "shop")).hasMessageContaining("this namespace or its team have reached");
+        assertThat(fill(api, "bank")).hasMessageContaining("too many to use the rest");
+
+        assertThat(failureOf(api.update(ROLES, role("bank", "r0", 20_000), OPTIONS)))
+                .hasMessageContaining("too many to use the rest");
+        api.create(ROLES, role("lab", "first", 2_000), OPTIONS).join();
+        api.create(ROLES, role("default", "first", 2_000), OPTIONS).join();
+        api.create(ApiResource.NODES, ApiResource.NODES.newObject("", "n"), OPTIONS)
+                .join();
+    }
+
+    /// Creates roles of about 200 kB in a namespace, and returns the first refusal.
+    private static Throwable fill(ObjectApi api, String namespace) {
+        for (int i = 0; i < 50; i++) {
+            try {
+                api.create(ROLES, role(namespace, "r" + i, 2_000), OPTIONS).join();
+            } catch (CompletionException e) {
+                return e;
+            }
+        }
+        throw new AssertionError("no role of " + namespace + " was refused");
+    }
+
+    private void addNamespace(String name) {
+        solo.api
+                .create(ApiResource.NAMESPACES, ApiResource.NAMESPACES.newObject("", name), OPTIONS)
+                .join();
+    }
+
+    private void addTeam(String name) {
+        var added = new CompletableFuture<Object>();
+        solo.member.write(new AuthChange.PutTeam(name, true, List.of(), List.of(), List.of()), added::complete);
+        added.join();
     }
 }

@@ -10,6 +10,7 @@ import io.althing.feature.kubernetes.state.ObjectTables;
 import io.althing.feature.kubernetes.state.StoredKey;
 import io.althing.store.data.Limit;
 import io.althing.store.memory.MemoryPool;
+import io.althing.store.share.FairShares;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,6 +21,9 @@ import java.util.concurrent.ConcurrentHashMap;
 /// The quota covers the kinds of which members hold all objects as parsed trees: the nodes in the
 /// scheduler, and the configuration that authorization and admission need. Only the disk limits the
 /// number of all other objects, such as pods, Services and custom resources.
+///
+/// The last eighth of the quota is reserved for objects without a namespace, such as nodes, and for
+/// teams and namespaces that hold little: see [FairShares#isReached].
 ///
 /// The usage is not stored. A member adds up the writes that it admits, and measures the state
 /// again after admitting 1/16 of a limit. So each other member can exceed the limit by that
@@ -125,24 +129,69 @@ final class ParsedObjectQuota {
         }
         if (!key.namespace().equals(ALL)) {
             String team = teamOf(objects, key.namespace());
-            add(objects, target, team.isEmpty() ? key.namespace() : team, growth);
+            String owner = team.isEmpty() ? key.namespace() : team;
+            checkFairShare(objects, target, owner, growth);
+            add(objects, target, owner, growth);
         }
         add(objects, target, ALL, growth);
     }
 
-    private void add(MemberObjects objects, WriteTarget target, String namespace, long growth) {
-        long limit = namespace.equals(ALL) ? pool.capacityBytes() : pool.bytesMax() / 2;
-        long max = target.version() == null ? limit : limit + limit / UPDATES_PART;
-        Usage usage = namespace.equals(ALL) ? all : byNamespace.computeIfAbsent(namespace, _ -> new Usage());
+    /// Keeps a large team or namespace out of the reserved part. That includes its updates, because
+    /// it could otherwise fill the reserve by enlarging its objects.
+    private void checkFairShare(MemberObjects objects, WriteTarget target, String owner, long growth) {
+        long capacity = pool.capacityBytes();
+        measureIfDue(objects, target, ALL, all, false);
+        if (!FairShares.isReached(capacity, all.bytes + growth, capacity)) {
+            // Even the largest owner would be admitted.
+            return;
+        }
+        // The owner may have deleted objects, or written them through other members.
+        Usage own = usageOf(owner);
+        measureIfDue(objects, target, owner, own, true);
+        long ownBytes = own.bytes + growth;
+        if (!FairShares.isLarge(capacity, ownBytes)) {
+            return;
+        }
+        measureIfDue(objects, target, ALL, all, true);
+        if (FairShares.isReached(capacity, all.bytes + growth, ownBytes)) {
+            pool.countRefusal();
+            throw ApiStatusException.forbidden(
+                    target.type(),
+                    target.key().name(),
+                    "exceeded quota: the roles, bindings, nodes and other objects in memory of all namespaces are near"
+                            + " their limit of " + (capacity >> 20) + " MiB, and this namespace or its team has too"
+                            + " many to use the rest: delete some, or give the members more heap");
+        }
+    }
+
+    private long limitOf(String namespace) {
+        return namespace.equals(ALL) ? pool.capacityBytes() : pool.bytesMax() / 2;
+    }
+
+    private Usage usageOf(String namespace) {
+        return namespace.equals(ALL) ? all : byNamespace.computeIfAbsent(namespace, _ -> new Usage());
+    }
+
+    /// @param seemsFull whether a refusal may follow, which needs a recent measurement
+    private void measureIfDue(
+            MemberObjects objects, WriteTarget target, String namespace, Usage usage, boolean seemsFull) {
         synchronized (usage) {
-            boolean seemsFull = usage.measured + usage.added + growth > max;
-            if (usage.added > limit / UNMEASURED_PART
-                    || seemsFull && Math.abs(target.nowMillis() - usage.measuredMillis) >= REFUSAL_MILLIS) {
+            if (usage.added > limitOf(namespace) / UNMEASURED_PART
+                    || (seemsFull && Math.abs(target.nowMillis() - usage.measuredMillis) >= REFUSAL_MILLIS)) {
                 usage.measured = measure(objects, namespace);
                 usage.measuredMillis = target.nowMillis();
                 usage.added = 0;
                 usage.bytes = usage.measured;
             }
+        }
+    }
+
+    private void add(MemberObjects objects, WriteTarget target, String namespace, long growth) {
+        long limit = limitOf(namespace);
+        long max = target.version() == null ? limit : limit + limit / UPDATES_PART;
+        Usage usage = usageOf(namespace);
+        synchronized (usage) {
+            measureIfDue(objects, target, namespace, usage, usage.measured + usage.added + growth > max);
             if (usage.measured + usage.added + growth > max) {
                 pool.countRefusal();
                 throw ApiStatusException.forbidden(
