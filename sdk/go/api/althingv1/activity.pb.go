@@ -652,16 +652,17 @@ func (x *ServiceSubscriber) GetSinceMillis() int64 {
 }
 
 type ActivityCoverage struct {
-	state          protoimpl.MessageState `protogen:"open.v1"`
-	NowMillis      int64                  `protobuf:"varint,1,opt,name=now_millis,json=nowMillis,proto3" json:"now_millis,omitempty"`
-	SinceMillis    int64                  `protobuf:"varint,2,opt,name=since_millis,json=sinceMillis,proto3" json:"since_millis,omitempty"`
-	SinceReason    string                 `protobuf:"bytes,3,opt,name=since_reason,json=sinceReason,proto3" json:"since_reason,omitempty"`
-	Silent         []*SilentMember        `protobuf:"bytes,4,rep,name=silent,proto3" json:"silent,omitempty"`
-	IsTruncated    bool                   `protobuf:"varint,5,opt,name=is_truncated,json=isTruncated,proto3" json:"is_truncated,omitempty"`
-	HasLostClients bool                   `protobuf:"varint,6,opt,name=has_lost_clients,json=hasLostClients,proto3" json:"has_lost_clients,omitempty"`
-	IsComplete     bool                   `protobuf:"varint,7,opt,name=is_complete,json=isComplete,proto3" json:"is_complete,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	state           protoimpl.MessageState `protogen:"open.v1"`
+	NowMillis       int64                  `protobuf:"varint,1,opt,name=now_millis,json=nowMillis,proto3" json:"now_millis,omitempty"`
+	SinceMillis     int64                  `protobuf:"varint,2,opt,name=since_millis,json=sinceMillis,proto3" json:"since_millis,omitempty"`
+	SinceReason     string                 `protobuf:"bytes,3,opt,name=since_reason,json=sinceReason,proto3" json:"since_reason,omitempty"`
+	Silent          []*SilentMember        `protobuf:"bytes,4,rep,name=silent,proto3" json:"silent,omitempty"`
+	IsTruncated     bool                   `protobuf:"varint,5,opt,name=is_truncated,json=isTruncated,proto3" json:"is_truncated,omitempty"`
+	HasLostClients  bool                   `protobuf:"varint,6,opt,name=has_lost_clients,json=hasLostClients,proto3" json:"has_lost_clients,omitempty"`
+	IsComplete      bool                   `protobuf:"varint,7,opt,name=is_complete,json=isComplete,proto3" json:"is_complete,omitempty"`
+	IsSinceCreation bool                   `protobuf:"varint,8,opt,name=is_since_creation,json=isSinceCreation,proto3" json:"is_since_creation,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *ActivityCoverage) Reset() {
@@ -739,6 +740,13 @@ func (x *ActivityCoverage) GetHasLostClients() bool {
 func (x *ActivityCoverage) GetIsComplete() bool {
 	if x != nil {
 		return x.IsComplete
+	}
+	return false
+}
+
+func (x *ActivityCoverage) GetIsSinceCreation() bool {
+	if x != nil {
+		return x.IsSinceCreation
 	}
 	return false
 }
@@ -2396,7 +2404,7 @@ const file_althing_v1_activity_proto_rawDesc = "" +
 	"\aservice\x18\x01 \x01(\tR\aservice\x12\x16\n" +
 	"\x06client\x18\x02 \x01(\tR\x06client\x12\x12\n" +
 	"\x04user\x18\x03 \x01(\tR\x04user\x12!\n" +
-	"\fsince_millis\x18\x04 \x01(\x03R\vsinceMillis\"\x97\x02\n" +
+	"\fsince_millis\x18\x04 \x01(\x03R\vsinceMillis\"\xc3\x02\n" +
 	"\x10ActivityCoverage\x12\x1d\n" +
 	"\n" +
 	"now_millis\x18\x01 \x01(\x03R\tnowMillis\x12!\n" +
@@ -2406,7 +2414,8 @@ const file_althing_v1_activity_proto_rawDesc = "" +
 	"\fis_truncated\x18\x05 \x01(\bR\visTruncated\x12(\n" +
 	"\x10has_lost_clients\x18\x06 \x01(\bR\x0ehasLostClients\x12\x1f\n" +
 	"\vis_complete\x18\a \x01(\bR\n" +
-	"isComplete\":\n" +
+	"isComplete\x12*\n" +
+	"\x11is_since_creation\x18\b \x01(\bR\x0fisSinceCreation\":\n" +
 	"\fSilentMember\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x16\n" +
 	"\x06reason\x18\x02 \x01(\tR\x06reason\"\xc7\x01\n" +

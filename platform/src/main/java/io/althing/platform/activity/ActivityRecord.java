@@ -40,6 +40,8 @@ public final class ActivityRecord {
     /// The revision of the users and roles for which the shares were computed.
     private long sharedRevision;
 
+    private volatile boolean isSinceCreation;
+
     /// @param slowAfter a request that takes at least this long counts as slow
     public ActivityRecord(
             Supplier<AuthState> auth, long bytesMax, Duration slowAfter, InstantSource clock, LongSupplier nanoTime) {
@@ -67,6 +69,16 @@ public final class ActivityRecord {
     /// Returns when this record began, in milliseconds since 1970.
     public long startedMillis() {
         return startedMillis;
+    }
+
+    /// Sets whether this member is creating its cluster. If so, no activity precedes this record.
+    public void setSinceCreation(boolean isSinceCreation) {
+        this.isSinceCreation = isSinceCreation;
+    }
+
+    /// Returns whether this record began with the creation of the cluster.
+    public boolean isSinceCreation() {
+        return isSinceCreation;
     }
 
     public long nowMillis() {

@@ -167,6 +167,44 @@ class WhoUsesWhatTest {
         }
     }
 
+    @Test
+    void revokingALeaseWarnsAboutItsKeys() {
+        try (TestCluster cluster = TestCluster.start(1);
+                Althing orders = connect(cluster, 0, "orders")) {
+            long lease = orders.leases().grant(Duration.ofHours(1)).await().id();
+            orders.kv().put(Put.of("owner", "a").withLease(lease)).await();
+
+            Ran revoked = CliRunner.of(cluster).run("lease", "revoke", Long.toHexString(lease));
+
+            assertThat(revoked.code()).as(revoked.err()).isZero();
+            assertThat(revoked.err().lines().toList())
+                    .startsWith("althing: warning: the key owner was used in the last 24 hours:")
+                    .anyMatch(line -> line.matches("althing:   write owner, .+ ago, by orders \\(.+\\)"));
+        }
+    }
+
+    @Test
+    void aDeletionAfterARestartSaysThatTheRecordIsShort() {
+        try (TestCluster cluster = TestCluster.start(1)) {
+            CliRunner ctl = CliRunner.of(cluster);
+            out(ctl, "put before 1");
+            out(ctl, "put after 1");
+            assertThat(ctl.run("del", "before").err())
+                    .as("the record of a new cluster lacks nothing")
+                    .isEmpty();
+
+            cluster.stop(0);
+            cluster.startAll();
+            Ran deleted = CliRunner.of(cluster).run("del", "after");
+
+            assertThat(deleted.code()).as(deleted.err()).isZero();
+            assertThat(deleted.err())
+                    .contains("warning: the check for recent use covers less than 24 hours: the record begins ")
+                    .contains(" ago, when the member "
+                            + cluster.member(0).status().name() + " started");
+        }
+    }
+
     private static void play(Althing orders) {
         orders.kv().put("flag", "on").await();
         for (int i = 0; i < 40; i++) {

@@ -158,6 +158,7 @@ public final class AlthingServer implements AutoCloseable {
         MemberOptions options = clusterBootstrap.options(config);
         PluginSchemas schemas =
                 PluginSchemas.check(Features.stateMachines(), options.storage().directory());
+        boolean createsCluster = createsCluster(config, clusterBootstrap);
         initialStart.record(clusterBootstrap.bootstrapInfo().isInitialMember());
         MemberRuntime runtime = MemberRuntime.start(config, options, fatalErrorHandler, change);
         Deque<Runnable> undo = new ArrayDeque<>(List.of(runtime::abandon));
@@ -171,6 +172,7 @@ public final class AlthingServer implements AutoCloseable {
             undo.push(siteLinks::close);
             RunningProtocols protocols = RunningProtocols.start(member, protocolOptions(config), config.protocols());
             undo.push(protocols::close);
+            protocols.context().activity().setSinceCreation(createsCluster);
             cipher.complete(protocols.context().find(FileCipher.class).orElse(FileCipher.NONE));
             if (config.backup() instanceof BackupOptions backup
                     && ready.backupStorage() instanceof BackupStorage storage) {
@@ -190,11 +192,9 @@ public final class AlthingServer implements AutoCloseable {
             MemberVolumes volumes = runtime.volumes();
             ClientListener clients = ClientListener.open(
                     config, ready.tls(), member, runtime.network(), runtime::certificates, protocols, volumes);
+            var background = runtime.environment().background();
             var forecastStep = SpaceForecast.start(
-                    member,
-                    runtime.environment().background(),
-                    volumes,
-                    config.storage().compaction());
+                    member, background, volumes, config.storage().compaction());
             startMaintenance(config, member, runtime);
             serveWhenReady(member, protocols, clients);
             undo.clear();
@@ -205,6 +205,13 @@ public final class AlthingServer implements AutoCloseable {
         } finally {
             undo.forEach(Runnable::run);
         }
+    }
+
+    /// Returns whether this is the first start of a founding member. Call it before the member
+    /// stores its identity.
+    private static boolean createsCluster(ServerConfig config, ClusterBootstrap bootstrap) throws MemberStartException {
+        return bootstrap.bootstrapInfo().isInitialMember()
+                && MemberStartup.storedIdentity(config.storage().directory()).isEmpty();
     }
 
     private static void startMaintenance(ServerConfig config, RunningMember member, MemberRuntime runtime) {

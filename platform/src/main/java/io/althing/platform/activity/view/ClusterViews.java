@@ -273,7 +273,7 @@ public final class ClusterViews {
         checkSize(query);
         return gatherings.submit(caller, query.getSerializedSize(), () -> {
             check.run();
-            var coverage = ActivityCoverage.newBuilder();
+            var coverage = ActivityCoverage.newBuilder().setIsSinceCreation(true);
             List<MemberActivityPart> answered = new ArrayList<>();
             askAll(query).forEach((name, part) -> {
                 if (part.getProblem().isEmpty()) {
@@ -292,6 +292,7 @@ public final class ClusterViews {
             all.setSinceMillis(ofMember.getSinceMillis()).setSinceReason(ofMember.getSinceReason());
         }
         all.setIsTruncated(all.getIsTruncated() || ofMember.getIsTruncated())
+                .setIsSinceCreation(all.getIsSinceCreation() && ofMember.getIsSinceCreation())
                 .setHasLostClients(all.getHasLostClients() || ofMember.getHasLostClients());
     }
 

@@ -94,8 +94,8 @@ final class MemberViews {
     private void describeLosses(ViewFilter filter, boolean showsOthers, ActivityCoverage.Builder coverage) {
         noteRemovals();
         String name = "the member " + member.status().name();
-        List<Beginning> all =
-                new ArrayList<>(List.of(new Beginning(record.startedMillis(), name + " started"), lastRemoval));
+        var start = new Beginning(record.startedMillis(), name + " started");
+        List<Beginning> all = new ArrayList<>(List.of(start, lastRemoval));
         for (OwnerRecord owner : record.owners()) {
             if (filter.seesOwner(owner) || showsOthers && owner.team().isEmpty()) {
                 all.add(new Beginning(owner.lostUntilMillis() + 1, name + " dropped older records to save memory"));
@@ -104,6 +104,7 @@ final class MemberViews {
         }
         Beginning latest = Collections.max(all, Comparator.comparingLong(Beginning::millis));
         coverage.setSinceMillis(latest.millis).setSinceReason(latest.reason);
+        coverage.setIsSinceCreation(record.isSinceCreation() && latest.equals(start));
     }
 
     private static void halve(MemberActivityPart.Builder part) {

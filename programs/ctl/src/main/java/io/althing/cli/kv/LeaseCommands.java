@@ -10,6 +10,7 @@ import io.althing.cli.command.LeaseId;
 import io.althing.cli.command.Subcommand;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
+import io.althing.cli.usage.UseWarning;
 import io.althing.client.Althing;
 import io.althing.client.kv.Bytes;
 import io.althing.client.lease.Lease;
@@ -113,6 +114,7 @@ public final class LeaseCommands {
         public Integer call() {
             long lease = LeaseId.read(id.get());
             try (Althing althing = commonOptions.connect()) {
+                UseWarning.printForLease(commonOptions, althing, lease);
                 long revision = althing.leases().revoke(lease).await();
                 commonOptions.print("ended at revision " + revision, "revision", revision);
             }
