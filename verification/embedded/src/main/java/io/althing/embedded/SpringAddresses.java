@@ -23,6 +23,7 @@ final class SpringAddresses {
         Map<String, Object> properties =
                 new HashMap<>(SharedClusters.OF_JVM.get(settings).springProperties());
         // A URL has precedence over a host, so the application would otherwise use its real Redis.
+        // The URL names only the first member. Failover still works, because Spring Boot prefers Sentinel to a URL.
         for (String prefix : new String[] {"spring.redis.", "spring.data.redis."}) {
             if (environment.containsProperty(prefix + "url") && properties.containsKey(prefix + "host")) {
                 properties.put(

@@ -14,10 +14,16 @@ import io.althing.server.AlthingServer;
 import io.althing.server.TlsTestServer;
 import io.althing.server.config.ProtocolFlags;
 import io.althing.server.tls.TestAuthority;
+import io.etcd.jetcd.api.AuthEnableRequest;
 import io.etcd.jetcd.api.AuthGrpc;
 import io.etcd.jetcd.api.AuthRoleAddRequest;
+import io.etcd.jetcd.api.AuthUserAddRequest;
+import io.etcd.jetcd.api.AuthUserGrantRoleRequest;
+import io.etcd.jetcd.api.AuthenticateRequest;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
@@ -34,6 +40,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -281,6 +288,59 @@ class TrustedProxyTest {
         assertThat(List.of("first", "second", "own", "both", "call"))
                 .map(TrustedProxyTest::audited)
                 .containsExactly("192.0.2.1", "192.0.2.2", "10.0.0.1", "no record", "192.0.2.3");
+    }
+
+    /// It needs a member of its own, because the other tests run without authentication.
+    @Test
+    void wrongPasswordsThrottleOnlyTheForwardedClientThatSentThem(@TempDir Path directory) throws Exception {
+        List<String> flags = List.of("--trusted-proxy=127.0.0.1=forwarded", "--bcrypt-cost=4");
+        try (AlthingServer member = TlsTestServer.start(directory, "http", flags)) {
+            ManagedChannel proxy = channel(member.clientAddresses().getFirst());
+            try {
+                enableAuthentication(proxy);
+
+                // Each wrong password doubles the delay, so even a slow machine soon sends one too early.
+                assertThat(Stream.generate(() -> logIn(proxy, "192.0.2.1", "guess"))
+                                .limit(100)
+                                .anyMatch(Status.Code.RESOURCE_EXHAUSTED::equals))
+                        .as("the client that guesses is throttled")
+                        .isTrue();
+
+                assertThat(logIn(proxy, "192.0.2.2", "guess")).isEqualTo(Status.Code.INVALID_ARGUMENT);
+                assertThat(logIn(proxy, "192.0.2.2", "secret")).isEqualTo(Status.Code.OK);
+            } finally {
+                proxy.shutdownNow();
+            }
+        }
+    }
+
+    private static void enableAuthentication(ManagedChannel channel) {
+        var auth = AuthGrpc.newBlockingStub(channel);
+        auth.roleAdd(AuthRoleAddRequest.newBuilder().setName("root").build());
+        auth.userAdd(AuthUserAddRequest.newBuilder()
+                .setName("root")
+                .setPassword("secret")
+                .build());
+        auth.userGrantRole(AuthUserGrantRoleRequest.newBuilder()
+                .setUser("root")
+                .setRole("root")
+                .build());
+        auth.authEnable(AuthEnableRequest.getDefaultInstance());
+    }
+
+    /// Logs in as root on behalf of a client, as an HTTP proxy does, and returns the status.
+    private static Status.Code logIn(ManagedChannel proxy, String client, String password) {
+        var headers = new Metadata();
+        headers.put(Metadata.Key.of("x-forwarded-for", Metadata.ASCII_STRING_MARSHALLER), client);
+        var request = AuthenticateRequest.newBuilder().setName("root").setPassword(password);
+        try {
+            AuthGrpc.newBlockingStub(proxy)
+                    .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
+                    .authenticate(request.build());
+            return Status.Code.OK;
+        } catch (StatusRuntimeException e) {
+            return e.getStatus().getCode();
+        }
     }
 
     @Test

@@ -99,8 +99,20 @@ class ImageOnEnginesTest {
                         .run()
                         .output())
                 .contains("Connection refused");
-        assertThat(sandbox.command("docker exec althing ctl doctor").run().output())
+        assertThat(sandbox.command("docker exec althing ctl doctor --all").run().output())
+                .containsPattern("all [1-9]\\d* advertised addresses accept connections")
                 .doesNotContainIgnoringCase("cannot connect");
+    }
+
+    /// By default, the JVM ignores a cache that does not fit, and only starts slower. With
+    /// `AOTMode=on`, it fails instead.
+    @Test
+    void theJvmAcceptsTheAheadOfTimeCacheOfTheImage() throws IOException {
+        start(Engine.DOCKER);
+        String options = "-e JDK_JAVA_OPTIONS='-XX:AOTMode=on -XX:+PrintCommandLineFlags'";
+        String command = "docker run --name althing --network shop -m 1g " + options + " althing:test --help 2>&1";
+
+        assertThat(sandbox.run(command)).contains("-XX:AOTCache=/opt/althing/althing.aot", "serve");
     }
 
     @Test

@@ -277,6 +277,23 @@ class LauncherTest {
     }
 
     @Test
+    @Tag("thorough")
+    void upLoadsInitialDataAndSetsThePasswordOfRoot() throws Exception {
+        Files.writeString(root.resolve("topics.txt"), "orders queues=2\n");
+        Files.writeString(root.resolve("password"), "first-secret\n");
+
+        // The paths are relative to the working directory of `up`.
+        Ended up = launcher(
+                "up", "--detach", "--data", data.toString(), "--init", "topics.txt", "--root-password-file=password");
+
+        assertThat(up.exitCode()).as(up.error()).isZero();
+        assertThat(launcher("status", "--data", data.toString()).out())
+                .contains("authentication is on: give --user NAME");
+        Ended topics = launcher("ctl", "topic", "list", "--user", "root:first-secret");
+        assertThat(topics.out()).as(topics.error()).contains("orders");
+    }
+
+    @Test
     void wrongArgumentsAreReportedAndNothingStarts() throws Exception {
         assertMisused("no member takes it", "unknown flag --frobnicate", "up", "--frobnicate");
         assertMisused("'up' sets it", "up chooses --name itself", "up", "--name=a");
