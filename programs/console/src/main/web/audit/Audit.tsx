@@ -7,7 +7,8 @@ import { parameters } from '../app/route';
 import { picture } from '../app/state';
 import { Empty } from '../parts/Empty';
 import { useLoading } from '../parts/Loading';
-import { dateTime, t, withDates } from '../text';
+import { WithDates } from '../parts/WithDates';
+import { dateTime, t } from '../text';
 
 const STEP = 100;
 
@@ -76,7 +77,7 @@ export function AuditRows(props: { records: readonly AuditRecord[] }) {
               </td>
               <td class="mono">{each.action}</td>
               <td class="key-name"><bdi>{visible(each.subject)}</bdi></td>
-              <td class="key-name"><bdi>{withDates(visible(each.detail))}</bdi></td>
+              <td class="key-name"><bdi><WithDates text={visible(each.detail)} /></bdi></td>
               <td class="quiet">{memberName(memberOf(each))}</td>
             </tr>
           ))}

@@ -5,7 +5,8 @@ import { parameters, replace } from '../app/route';
 import { scope } from '../app/scope';
 import { HistoryView } from '../keys/HistoryView';
 import { hit } from '../search/links';
-import { count, dateTime, t, withDates } from '../text';
+import { WithDates } from '../parts/WithDates';
+import { count, dateTime, t } from '../text';
 import { What, When, Who } from './cells';
 import { foldRoutine, type Routine } from './folding';
 import { KINDS, useChanges, type Reading } from './useChanges';
@@ -27,7 +28,7 @@ function Row({ of, restored }: { of: PastChange; restored: () => void }) {
     <>
       <tr data-test="change">
         <td class="mono key-name"><bdi>{href ? <a href={href}>{label}</a> : label}</bdi></td>
-        <td><What of={of} /> <small class="quiet"><bdi>{withDates(visible(of.detail))}</bdi></small></td>
+        <td><What of={of} /> <small class="quiet"><bdi><WithDates text={visible(of.detail)} /></bdi></small></td>
         <td><When of={of} /></td>
         <td><Who of={of} /></td>
         <td class="tail">{kindOf(of.kind)}</td>

@@ -69,7 +69,7 @@ export const coordinationEn = {
   'audit.asked': 'Member',
   'audit.anonymous': 'anonymous (access is not checked)',
   'audit.from': 'From',
-  'audit.to': 'to before',
+  'audit.to': 'Until',
   'audit.export': 'Download JSON lines',
   'audit.empty': 'No entries.',
   'audit.none': 'No matching entries.',

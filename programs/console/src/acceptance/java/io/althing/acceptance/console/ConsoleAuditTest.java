@@ -94,8 +94,14 @@ class ConsoleAuditTest {
         awaitAudit();
         makeUsers();
         String attack = "<img src=x onerror=\"window.broken=1\">";
-        try (Page page = open("access")) {
+        try (Page page = open("audit")) {
             login(page, "root");
+            Locator table = page.locator("[data-test=audit] tbody");
+            assertThat(table).containsText("token.create");
+            // The docs show this picture, so it is taken before the attack.
+            ConsoleBrowser.picture(page, "audit");
+
+            ConsoleBrowser.visit(page, "Access");
             button(page, "Add user").click();
             Locator dialog = page.getByRole(AriaRole.DIALOG);
             dialog.getByLabel("User").fill(attack);
@@ -103,14 +109,12 @@ class ConsoleAuditTest {
             dialog.locator("button[type=submit]").click();
             assertThat(dialog).isHidden();
             ConsoleBrowser.visit(page, "Audit");
-            Locator table = page.locator("[data-test=audit] tbody");
             assertThat(table.locator("tr").first()).containsText("user.add");
             assertThat(table.locator("tr").first()).containsText(attack);
             assertThat(table.locator("tr").first()).containsText("root 127.0.0.1");
             assertThat(table).containsText("auth.enable");
             assertThat(table).containsText("read \"althing/audit/\" to before \"althing/audit0\"");
             assertThat(table).not().containsText("a-secret");
-            ConsoleBrowser.picture(page, "audit");
 
             Locator user = page.getByRole(AriaRole.TEXTBOX, new Page.GetByRoleOptions().setName("User"));
             user.fill("root");
@@ -121,9 +125,9 @@ class ConsoleAuditTest {
             page.locator("[data-test=audit] select").selectOption("role.");
             assertThat(table).not().containsText("user.add");
             assertThat(table).containsText("role.grant");
-            page.getByLabel("to before").fill("2020-01-01T00:00");
+            page.getByLabel("Until").fill("2020-01-01T00:00");
             assertThat(page.locator("[data-test=audit]")).containsText("No matching entries.");
-            page.getByLabel("to before").fill("");
+            page.getByLabel("Until").fill("");
 
             Download download = page.waitForDownload(
                     () -> button(page, "Download JSON lines").click());

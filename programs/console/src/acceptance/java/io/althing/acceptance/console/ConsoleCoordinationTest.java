@@ -321,19 +321,22 @@ class ConsoleCoordinationTest {
                 }
             });
         }
-        services.reportHealth(ReportHealthRequest.newBuilder()
+        var report = ReportHealthRequest.newBuilder()
                 .setId(InstanceId.newBuilder().setNode("sdk-orders").setName("orders-2"))
-                .setHealth(InstanceHealth.CRITICAL)
-                .setOutput("the queue <b>is full</b>")
-                .build());
+                .setHealth(InstanceHealth.CRITICAL);
+        services.reportHealth(report.setOutput("the queue is full").build());
         try (Page page = open(1, "services")) {
             Locator service = page.locator("[data-service=orders]");
             assertThat(service).containsText("1 of 2");
             service.getByRole(AriaRole.BUTTON).click();
-            assertThat(page.locator("[data-instance=orders-2]")).containsText("the queue <b>is full</b>");
+            Locator failing = page.locator("[data-instance=orders-2]");
+            assertThat(failing).containsText("the queue is full");
             Locator healthy = page.locator("[data-instance=orders-1]");
             assertThat(healthy).containsText("passing");
             ConsoleBrowser.picture(page, "services");
+
+            services.reportHealth(report.setOutput("the queue <b>is full</b>").build());
+            assertThat(failing).containsText("the queue <b>is full</b>");
 
             healthy.getByText("Drain").click();
             page.getByRole(AriaRole.DIALOG).locator("button[type=submit]").click();
@@ -376,7 +379,7 @@ class ConsoleCoordinationTest {
     }
 
     @Test
-    void aTopicShowsItsMessagesAndWhatItsGroupsHaveLeft() throws IOException {
+    void aTopicShowsItsMessagesAndWhatItsGroupsHaveLeft() {
         Polling.await("topics are served", () -> {
             try {
                 return MessagingGrpc.newBlockingStub(channel)
@@ -408,7 +411,6 @@ class ConsoleCoordinationTest {
             assertThat(page.locator("[data-topic=orders]")).containsText("billing 2");
             assertThat(page.locator("[data-test=traffic]")).containsText("billing 2");
             assertThat(page.locator("[data-test=traffic]")).containsText(Pattern.compile("sent \\d"));
-            ConsoleBrowser.picture(page, "topics");
 
             page.locator("[data-topic='billing.dead-letters']")
                     .getByRole(AriaRole.BUTTON)

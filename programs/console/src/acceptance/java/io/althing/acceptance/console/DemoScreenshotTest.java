@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Takes the README's screenshot for `./althing screenshots`: the console's first page while the demo
-/// runs, after its leader was killed and has returned.
+/// Takes the screenshots for `./althing screenshots` that need real traffic, while the demo runs: the
+/// console's first page after the leader was killed and has returned, and the charts of a topic.
 @Tag("thorough")
 @EnabledIfSystemProperty(named = "console.pictures", matches = ".+")
 class DemoScreenshotTest {
@@ -35,6 +35,8 @@ class DemoScreenshotTest {
             int port = demo.output().contains("Killed the leader m1") ? 22379 : 2379;
             Page page = browser.page("http://127.0.0.1:" + port + "/ui/");
             page.setViewportSize(1280, 960);
+            // This page is opened early, so that its charts collect samples meanwhile.
+            Page topics = browser.page("http://127.0.0.1:" + port + "/ui/#/topics?name=app-orders");
             var patiently = new LocatorAssertions.ContainsTextOptions().setTimeout(60_000);
             assertThat(page.locator("main")).containsText("as the leader at", patiently);
             demo.awaitOutput(" is back");
@@ -42,6 +44,9 @@ class DemoScreenshotTest {
             assertThat(page.locator("main")).not().containsText("does not respond", patiently);
 
             ConsoleBrowser.picture(page, "overview");
+
+            assertThat(topics.locator("[data-test=traffic]")).containsText("app-warehouse", patiently);
+            ConsoleBrowser.picture(topics, "topics");
 
             demo.awaitResult().orThrow();
         }
