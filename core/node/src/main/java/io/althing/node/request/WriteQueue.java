@@ -314,9 +314,15 @@ public final class WriteQueue {
     public void finished(int count) {
         isBlocked = false;
         if (count > 0) {
+            long nowNanos = clock.nanoTime();
+            boolean hasStalled = !isAdvancing(nowNanos);
             hasProgressed = true;
-            progressNanos = clock.nanoTime();
+            progressNanos = nowNanos;
             removeClosed();
+            if (hasStalled) {
+                // Otherwise the free places would go to the commands with the least time left.
+                refuseLate(nowNanos);
+            }
         }
     }
 
@@ -424,12 +430,20 @@ public final class WriteQueue {
             }
         }
         removeClosed();
-        boolean isAdvancing = hasProgressed && nowNanos - progressNanos < PROGRESS_NANOS;
+        refuseLate(nowNanos);
+        isBlocked = false;
+    }
+
+    private boolean isAdvancing(long nowNanos) {
+        return hasProgressed && nowNanos - progressNanos < PROGRESS_NANOS;
+    }
+
+    private void refuseLate(long nowNanos) {
+        boolean isAdvancing = isAdvancing(nowNanos);
         long lastDeadlineNanos = isAdvancing ? nowNanos + timeoutNanos / 2 : nowNanos;
         for (WriteRequest request : queued.removeWhile(each -> each.deadlineNanos() - lastDeadlineNanos <= 0)) {
             refuse(request, isAdvancing ? Reason.OVERLOADED : Reason.TIMED_OUT);
         }
-        isBlocked = false;
     }
 
     private void abandon(PendingBatch batch, Reason reason) {

@@ -176,11 +176,24 @@ class WorkClassesTest {
     @Test
     void aRequestThatWaitsTooLongForItsTurnIsToldToTryLater() {
         List<Outcome<CommandResult>> outcomes = submit(flooder, 17, put(100_000));
-        nowNanos = TIMEOUT_NANOS / 2;
+        nowNanos = TIMEOUT_NANOS / 2 - 1;
         advance();
-        queue.expire(nowNanos);
+        queue.expire(++nowNanos);
         assertThat(outcomes).hasSize(5).containsOnly(TRY_LATER);
         submit(flooder, 1, GRANT);
         assertThat(advance()).containsExactly(GRANT);
+    }
+
+    @Test
+    void afterAStallNoRequestIsSentWithLittleTimeLeft() {
+        List<Outcome<CommandResult>> outcomes = submit(flooder, 64, put(1_000_000));
+        int open = sent.size();
+        nowNanos = TIMEOUT_NANOS * 9 / 10;
+        queue.expire(nowNanos);
+
+        advance();
+
+        assertThat(sent).hasSize(open - 1);
+        assertThat(outcomes).hasSize(64 - open).containsOnly(TRY_LATER);
     }
 }

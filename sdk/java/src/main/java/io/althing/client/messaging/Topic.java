@@ -56,6 +56,10 @@ public final class Topic {
     /// If another request for this topic is in flight, the call waits up to 5 ms and is batched
     /// with other calls. An invalid message of another call does not get this call rejected.
     ///
+    /// A client has at most 4 MiB of messages in flight. Further calls wait in their order, and their
+    /// timeout begins when they are sent. A call that has waited for a whole timeout fails with an
+    /// `OverloadedException`, and has no effect.
+    ///
     /// @param messages 1 to 1,000 messages, with at most 1,000,000 bytes in total
     /// @return the messages' offsets, in order. Below feature level 2, they are empty if the
     ///     request had to be retried

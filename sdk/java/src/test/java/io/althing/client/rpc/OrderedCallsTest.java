@@ -13,6 +13,7 @@ import io.althing.api.v1.ReadKeysRequest;
 import io.althing.api.v1.ReadKeysResponse;
 import io.althing.client.Althing;
 import io.althing.client.AlthingOptions;
+import io.althing.client.error.OverloadedException;
 import io.althing.client.error.RefusedException;
 import io.althing.client.messaging.NewMessage;
 import io.althing.client.transaction.Saga;
@@ -33,6 +34,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -144,6 +146,43 @@ class OrderedCallsTest {
         later.forEach(Answer::await);
         publish("a");
         assertThat(next().member()).isEqualTo(leader);
+    }
+
+    private static List<Answer<List<Long>>> publishMegabytes(Althing client, int count) {
+        List<NewMessage> message = List.of(NewMessage.of(new byte[1_000_000]));
+        return Stream.generate(() -> client.topic("large").publishTo(0, message))
+                .limit(count)
+                .toList();
+    }
+
+    @Test
+    void largeMessagesWaitInTheClientAndKeepTheirOrder() throws InterruptedException {
+        List<Answer<List<Long>>> sent = publishMegabytes(althing, 8);
+        List<Request> inFlight = List.of(next(), next(), next(), next());
+
+        // Each response makes room for exactly one message, which must be the oldest that waits.
+        List<Request> later = new ArrayList<>();
+        for (Request each : inFlight) {
+            each.respond().run();
+            later.add(next());
+        }
+        for (int i = 0; i < later.size(); i++) {
+            later.get(i).respond().run();
+            sent.get(inFlight.size() + i).await();
+        }
+    }
+
+    @Test
+    void messagesThatAStalledClusterCannotTakeAreNotSent() {
+        var options = AlthingOptions.defaults().timeout(Duration.ofMillis(500)).lazily();
+        try (Althing impatient = Althing.connect(List.of(url(0)), options)) {
+            List<Answer<List<Long>>> sent = publishMegabytes(impatient, 40);
+
+            assertThat(sent)
+                    .anySatisfy(each -> assertThatThrownBy(each::await)
+                            .isInstanceOf(OverloadedException.class)
+                            .hasMessageContaining("was not sent"));
+        }
     }
 
     @Test
