@@ -22,6 +22,13 @@ final class MemoryReturn {
     /// G1 needs several cycles to find the garbage, compact the rest, and release the regions.
     static final int SHRINK_CHECKS = 15;
 
+    /// Shrinking ends earlier if it has gained nothing in this many checks, which is longer than a
+    /// cycle of G1. Each cycle pauses the member several times, and so raises the p99 of a light load.
+    static final int STALLED_CHECKS = 3;
+
+    /// The part by which the heap must get smaller to count as a gain.
+    private static final int GAIN_PART = 10;
+
     /// A check is quiet if the member has allocated at most this part of its peak, and at most
     /// [#QUIET_BYTES_MAX].
     private static final int QUIET_PART = 4;
@@ -39,6 +46,8 @@ final class MemoryReturn {
     private long allocatedBytes = allocatedBytes();
     private long peakBytes;
     private int quietChecks;
+    private long smallestHeapBytes;
+    private int stalledChecks;
 
     MemoryReturn(Runnable releaseCaches) {
         this.releaseCaches = releaseCaches;
@@ -53,8 +62,10 @@ final class MemoryReturn {
         quietChecks = isQuiet && hasBurst ? quietChecks + 1 : 0;
         if (quietChecks == QUIET_CHECKS) {
             releaseCaches.run();
+            smallestHeapBytes = heapBytes();
+            stalledChecks = 0;
             shrinkHeap();
-        } else if (quietChecks == QUIET_CHECKS + SHRINK_CHECKS) {
+        } else if (quietChecks > QUIET_CHECKS && (hasStalled() || quietChecks == QUIET_CHECKS + SHRINK_CHECKS)) {
             peakBytes = 0;
             quietChecks = 0;
         }
@@ -77,6 +88,27 @@ final class MemoryReturn {
                 && Runtime.getRuntime().totalMemory() <= FULL_COLLECTION_BYTES_MAX) {
             System.gc();
         }
+    }
+
+    /// Counts this check as stalled unless the heap has got smaller, and returns whether to give up.
+    private boolean hasStalled() {
+        long bytes = heapBytes();
+        if (bytes < smallestHeapBytes - smallestHeapBytes / GAIN_PART) {
+            smallestHeapBytes = bytes;
+            stalledChecks = 0;
+            return false;
+        }
+        return ++stalledChecks == STALLED_CHECKS;
+    }
+
+    /// Returns the size of the heap plus the use of its old generation. G1 empties old regions for
+    /// some time before it releases them, and that is progress too.
+    private static long heapBytes() {
+        return Runtime.getRuntime().totalMemory()
+                + ManagementFactory.getMemoryPoolMXBeans().stream()
+                        .filter(pool -> pool.getName().equals("G1 Old Gen"))
+                        .mapToLong(pool -> pool.getUsage().getUsed())
+                        .sum();
     }
 
     private void setOption(String name, String value) {

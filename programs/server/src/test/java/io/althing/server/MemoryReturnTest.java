@@ -34,10 +34,12 @@ class MemoryReturnTest {
             for (int i = 0; i < 1_000 && Runtime.getRuntime().totalMemory() > 64 << 20; i++) {
                 LockSupport.parkNanos(100_000_000);
             }
-            load(Runtime.getRuntime().totalMemory() > 64 << 20 ? "large" : "small", 0, 50);
+            // The periodic collections must end well before their time limit, because they gain nothing more.
+            load(Runtime.getRuntime().totalMemory() > 64 << 20 ? "large" : "small", 0, MemoryReturn.SHRINK_CHECKS - 1);
             var options = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
             System.out.print(
                     "interval=" + options.getVMOption("G1PeriodicGCInterval").getValue());
+            load(" idle", 0, 50);
         }
 
         private static void load(String name, int megabytesPerCheck, int checks) {
@@ -56,6 +58,6 @@ class MemoryReturnTest {
     @Timeout(180)
     void theHeapShrinksOnceWhenALightLoadFollowsABurst(String collector) throws Exception {
         assertThat(HeapGrowthTest.outputOf(BurstProgram.class, collector))
-                .isEqualTo("idle busy pause busy light released small interval=0");
+                .isEqualTo("idle busy pause busy light released small interval=0 idle ");
     }
 }
