@@ -36,7 +36,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BenchTest {
     private static final Path CHECKOUT = Path.of("../..");
     private static final LoadSettings SMALL = LoadSettings.of(
-            "--members 1 --outstanding 2 --connections 2 --keys 20 --watchers 3 --warm-up 0 --seconds 0.1 --settle 0");
+            "--members 1 --outstanding 2 --connections 2 --keys 20 --watchers 3 --warm-up 0 --seconds 0.1 --settle 0"
+                    + " --then-seconds 0.1");
     private static final List<String> REPLICATED = List.of("recovery", "crash", "newcomer", "restart", "restart-sdk");
 
     @TempDir

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -19,16 +20,27 @@ import org.jspecify.annotations.Nullable;
 /// @param processes is empty if the benchmark has not started the servers
 /// @param addresses returns `host:port` of each server for the name of a protocol
 /// @param tls the settings for etcd's API, or null for plain text
+/// @param parts if several systems run side by side, the system for the name of each load
 public record BenchCluster(
         String system,
         ServerProcesses processes,
         Function<String, List<String>> addresses,
-        @Nullable SslContext tls) {
+        @Nullable SslContext tls,
+        Map<String, BenchCluster> parts) {
     public static final String ALTHING = "althing";
 
     // Althing serves both of these protocols on its main port.
     public static final String ETCD = "etcd";
     public static final String SDK = "sdk";
+
+    /// Describes the servers of a single system.
+    public BenchCluster(
+            String system,
+            ServerProcesses processes,
+            Function<String, List<String>> addresses,
+            @Nullable SslContext tls) {
+        this(system, processes, addresses, tls, Map.of());
+    }
 
     public boolean isAlthing() {
         return system.equals(ALTHING);

@@ -14,6 +14,7 @@ public enum LoadSetting {
     WARM_UP(5, 0, 3_600, "seconds before the measurement"),
     SECONDS(10, 0.1, 86_400, "length of the measurement"),
     THEN_RATE(0, 0, 1e7, "requests a second in a second phase"),
+    THEN_SECONDS(30, 0.1, 86_400, "length of the measurement in the second phase"),
     SETTLE(0, 0, 3_600, "seconds before the second phase and the final memory are measured"),
     THREADS(0, 0, 100, "kinds of thread whose wake-ups and CPU time are listed"),
     TIMES(3, 1, 10_000, "repetitions of a kill");

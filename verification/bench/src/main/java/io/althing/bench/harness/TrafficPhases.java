@@ -5,6 +5,7 @@ import static io.althing.bench.harness.LoadSetting.RATE;
 import static io.althing.bench.harness.LoadSetting.SECONDS;
 import static io.althing.bench.harness.LoadSetting.SETTLE;
 import static io.althing.bench.harness.LoadSetting.THEN_RATE;
+import static io.althing.bench.harness.LoadSetting.THEN_SECONDS;
 import static io.althing.bench.harness.LoadSetting.THREADS;
 import static io.althing.bench.harness.LoadSetting.WARM_UP;
 
@@ -17,9 +18,6 @@ import java.util.Map;
 /// Measures [Traffic]: cold, then warm, and then optionally at a fixed rate.
 public final class TrafficPhases {
     private static final double COLD_SECONDS_MAX = 10;
-
-    /// The length of the second phase as a part of `--seconds`.
-    public static final double SECOND_PHASE = 0.75;
 
     private record Period(List<LoadWindow> windows, ProcessUsage used, ThreadWakeUps threads, double seconds) {
         static Period of(Turn turn, List<LoadMeter> meters, double seconds) throws IOException {
@@ -88,7 +86,7 @@ public final class TrafficPhases {
     /// @param meters the running loads, by the prefixes of their figures
     public static long atFixedRates(Turn turn, Map<String, LoadMeter> meters) throws IOException {
         Turn.pause(turn.get(SETTLE));
-        Period period = Period.of(turn, List.copyOf(meters.values()), SECOND_PHASE * turn.get(SECONDS));
+        Period period = Period.of(turn, List.copyOf(meters.values()), turn.get(THEN_SECONDS));
         Iterator<LoadWindow> windows = period.windows.iterator();
         long failures = 0;
         for (var each : meters.entrySet()) {

@@ -113,6 +113,12 @@ public record Turn(
         return new Turn(cluster, folder, other, figures, clients);
     }
 
+    /// Returns this turn with the servers for one load. If several systems run side by side, these
+    /// are the servers of one of them.
+    public Turn forLoad(String load) {
+        return new Turn(cluster.parts().getOrDefault(load, cluster), folder, settings, figures, clients);
+    }
+
     /// Closes a client at the end of the turn, and returns it.
     public <C extends AutoCloseable> C own(C client) {
         clients.add(client);

@@ -109,10 +109,11 @@ public final class Benchmarks {
                 ALL.stream().filter(each -> MixedLoad.rate(each.name()) > 0).toList();
         String protocols =
                 parts.stream().flatMap(each -> each.protocols().stream()).collect(Collectors.joining(" "));
-        // It settles for long, because the JIT compilers get little CPU time at full speed.
-        new Group(protocols, "", "--warm-up 70 --settle 60 --seconds 20")
+        // It settles for long, because the JIT compilers get little CPU time at full speed. The rate is one that the
+        // 20 servers of the peers can bear on two cores.
+        new Group(protocols, "all", "--rate 420 --warm-up 120 --settle 90 --then-seconds 60")
                 .load("mixed", "the traffic of all replaced systems at once", new MixedLoad(parts));
-        new Group("sdk redis", "", "--outstanding 2000 --keys 10000 --warm-up 90 --seconds 5")
+        new Group("sdk redis", "etcd-and-kafka", "--outstanding 2000 --keys 10000 --warm-up 90 --seconds 5")
                 .load("flood", "a lock beside another user's floods", turn -> new FloodLoad(turn).run());
         new Group("etcd", ETCDS, "--warm-up 10")
                 .load("recovery", "idle memory, a follower's restart, and a failover", RecoveryLoads::recovery)

@@ -8,6 +8,7 @@ import static io.althing.bench.harness.LoadSetting.WARM_UP;
 
 import io.althing.bench.client.BlockingClients;
 import io.althing.bench.client.GrpcClients;
+import io.althing.bench.client.MessageClient;
 import io.althing.bench.harness.LoadMeter;
 import io.althing.bench.harness.LoadWindow;
 import io.althing.bench.harness.Turn;
@@ -26,11 +27,16 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Measures how much one user's floods delay another user's lock, and how two users share the
-/// cluster. `--outstanding` is the size of the floods of small requests.
+/// cluster. `--outstanding` is the size of the floods of small requests. The peers have only the
+/// floods of messages: etcd serves the lock, and Kafka takes the messages.
 record FloodLoad(Turn turn) {
     private static final String TOPIC = "flood";
     private static final String PASSWORD = "bench";
@@ -44,7 +50,28 @@ record FloodLoad(Turn turn) {
 
     private record Flow(Request request, int clients, double perSecond) {}
 
-    void run() throws IOException {
+    void run() throws Exception {
+        if (turn.cluster().isAlthing()) {
+            runOnAlthing();
+        } else {
+            runOnPeers();
+        }
+    }
+
+    private void runOnPeers() throws Exception {
+        Request lock =
+                LockTraffic.best(turn.forLoad("lock").with(turn.settings().with(OUTSTANDING, 1)));
+        MessageClient kafka =
+                turn.own(MessageClient.connect(turn.forLoad("messages").cluster()));
+        // Kafka's producer blocks while its buffer is full. Its own thread, which frees the buffer, must never block.
+        Executor sender = turn.own(Executors.newSingleThreadExecutor());
+        compareAll(
+                new Flow(lock, 1, 0),
+                messageFloods(
+                        body -> _ -> CompletableFuture.completedFuture(body).thenComposeAsync(kafka::send, sender)));
+    }
+
+    private void runOnAlthing() throws IOException {
         createUsers();
         int last = turn.count(MEMBERS) - 1;
         List<Althing> heavy = IntStream.rangeClosed(0, last)
@@ -52,13 +79,28 @@ record FloodLoad(Turn turn) {
                 .toList();
         List<Althing> atOneMember = heavy.subList(0, 1);
         Althing locker = connectLocker(heavy.getFirst());
-        var lock = new Flow(_ -> LockTraffic.sdk(locker, "lock"), 1, 0);
-        Map<String, Flow> floods = new LinkedHashMap<>();
-        floods.put("1 KiB", messages(atOneMember, 1 << 10, 1));
-        floods.put("64 KiB", messages(atOneMember, 64 << 10, 8));
-        floods.put("1 MB", messages(atOneMember, 1_000_000, 32));
+        Map<String, Flow> floods = messageFloods(body -> publications(atOneMember, body));
         floods.put("puts", puts(atOneMember, 1));
         floods.put("scripts", scripts(last));
+        compareAll(new Flow(_ -> LockTraffic.sdk(locker, "lock"), 1, 0), floods);
+        List<Althing> light = List.of(connect(last, "light"));
+        byte[] small = Turn.randomBytes(1 << 10);
+        share("messages", flood(1, publications(heavy, small)), flood(5, publications(light, small)));
+        share("puts", puts(heavy, 1), puts(light, 5));
+    }
+
+    /// Returns a flood for each size of message.
+    ///
+    /// @param publications returns the request that publishes a body
+    private Map<String, Flow> messageFloods(Function<byte[], Request> publications) {
+        Map<String, Flow> floods = new LinkedHashMap<>();
+        floods.put("1 KiB", flood(1, publications.apply(Turn.randomBytes(1 << 10))));
+        floods.put("64 KiB", flood(8, publications.apply(Turn.randomBytes(64 << 10))));
+        floods.put("1 MB", flood(32, publications.apply(Turn.randomBytes(1_000_000))));
+        return floods;
+    }
+
+    private void compareAll(Flow lock, Map<String, Flow> floods) throws IOException {
         // The JIT compiles code again for each new kind of request, so all kinds take turns.
         for (int step = 0; (step + 1) * WARM_UP_STEP_SECONDS <= turn.get(WARM_UP); step++) {
             measure(WARM_UP_STEP_SECONDS - 1, lock, List.copyOf(floods.values()).get(step % floods.size()));
@@ -68,9 +110,6 @@ record FloodLoad(Turn turn) {
         for (var each : floods.entrySet()) {
             compare(each.getKey() + ": ", each.getValue(), lock, alone.millis(99));
         }
-        List<Althing> light = List.of(connect(last, "light"));
-        share("messages", messages(heavy, 1 << 10, 1), messages(light, 1 << 10, 5));
-        share("puts", puts(heavy, 1), puts(light, 5));
     }
 
     /// Returns the best of several windows. The members still merge the files of the warm-up during
@@ -85,7 +124,8 @@ record FloodLoad(Turn turn) {
 
     private void compare(String name, Flow flood, Flow lock, double aloneMillis) throws IOException {
         double seconds = turn.get(SECONDS);
-        double capacity = measure(seconds, flood).getFirst().perSecond();
+        LoadWindow floodAlone = measure(seconds, flood).getFirst();
+        double capacity = floodAlone.perSecond();
         List<LoadWindow> both = measure(seconds, lock, flood);
         LoadWindow besideHalf = measure(seconds, lock, new Flow(flood.request, flood.clients, capacity / 2))
                 .getFirst();
@@ -94,7 +134,9 @@ record FloodLoad(Turn turn) {
                 .lower(name + "times the p99 alone", both.getFirst().millis(99) / aloneMillis)
                 .lower(name + "the same at half of the capacity", besideHalf.millis(99) / aloneMillis)
                 .higher(name + "flood alone, requests/s", capacity)
-                .higher(name + "% of that beside the lock", 100 * both.getLast().perSecond() / capacity);
+                .higher(name + "% of that beside the lock", 100 * both.getLast().perSecond() / capacity)
+                .lower(name + "failed requests of the flood", (double)
+                        (floodAlone.failures() + both.getLast().failures()));
     }
 
     private void share(String name, Flow many, Flow few) throws IOException {
@@ -122,14 +164,11 @@ record FloodLoad(Turn turn) {
     }
 
     /// Uses `publishTo`, because the SDK would batch calls of `publish` into a few requests.
-    private Flow messages(List<Althing> clients, int bytes, int divisor) {
-        byte[] body = Turn.randomBytes(bytes);
-        return flood(
-                divisor,
-                client -> clients.get(client % clients.size())
-                        .topic(TOPIC)
-                        .publishTo(0, List.of(NewMessage.of(body)))
-                        .future());
+    private static Request publications(List<Althing> clients, byte[] body) {
+        return client -> clients.get(client % clients.size())
+                .topic(TOPIC)
+                .publishTo(0, List.of(NewMessage.of(body)))
+                .future();
     }
 
     private Flow puts(List<Althing> clients, int divisor) {

@@ -15,7 +15,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
 
 /// Saves each turn in a file beside the page, and renders the page, its chart and the READMEs'
@@ -81,7 +80,7 @@ final class OverviewPage {
     }
 
     private boolean isFinished(OverviewRow row) {
-        return row.sides().stream().allMatch(side -> isFinished(row.name() + "." + side));
+        return OverviewRow.SIDES.stream().allMatch(side -> isFinished(row.name() + "." + side));
     }
 
     double number(String key) {
@@ -145,7 +144,7 @@ final class OverviewPage {
             if (!isFinished(row)) {
                 values.putIfAbsent(row.name() + ".failure", "it was not chosen or has not run yet");
             }
-            for (String side : row.sides()) {
+            for (String side : OverviewRow.SIDES) {
                 String turn = row.name() + "." + side;
                 values.put(turn + ".warning", missesRate(turn + ".fixed") ? "**not the rate**" : "");
             }
@@ -178,50 +177,36 @@ final class OverviewPage {
         return String.join("\n", lines);
     }
 
-    /// Compares the mixed load with the sum of the peers that have served the same fixed rates.
+    /// Compares the parts of the mixed load on both sides.
     private void compareMix(Map<String, String> values) {
-        List<OverviewRow> measured = new ArrayList<>();
-        List<String> missing = new ArrayList<>();
+        List<OverviewRow> parts =
+                OverviewRow.TRAFFIC.stream().filter(OverviewRow::isInMix).toList();
         List<String> behind = new ArrayList<>();
-        double due = 0;
-        for (OverviewRow row :
-                OverviewRow.TRAFFIC.stream().filter(OverviewRow::isInMix).toList()) {
-            due += inMix(row, "due/s");
-            values.put(row.name() + ".mixed p99 ms", Figures.exact(inMix(row, "p99 ms")));
-            if (ofPeer(row, "fixed due/s") == inMix(row, "due/s")) {
-                measured.add(row);
-            } else {
-                missing.add(row.servers());
+        for (String side : OverviewRow.SIDES) {
+            for (OverviewRow row : parts) {
+                for (String figure : List.of("due/s", "p50 ms", "p99 ms")) {
+                    values.put(row.name() + ".mixed." + side + "." + figure, Figures.exact(inMix(side, row, figure)));
+                }
+                if (missesRate("mixed." + side + "." + row.load())) {
+                    behind.add((side.equals(OverviewRow.OURS) ? "Althing" : "the peers") + " (" + row.name() + ")");
+                }
             }
-            if (missesRate("mixed.althing." + row.load())) {
-                behind.add("Althing (" + row.name() + ")");
-            }
-            if (missesRate(row.name() + ".peer.fixed")) {
-                behind.add(saved.get(row.name() + ".peer.system"));
-            }
+            putRange(values, "mixed." + side + ".p99", parts.stream().mapToDouble(row -> inMix(side, row, "p99 ms")));
         }
-        values.put("mixed.due", Figures.exact(due));
-        values.put("mixed.measured", measured.stream().map(OverviewRow::servers).collect(Collectors.joining(", ")));
-        values.put("mixed.missing", String.join(", ", missing));
-        values.put("mixed.behind", String.join(", ", behind));
-        for (String figure : List.of("servers", "start memory MiB", "memory MiB", "cores", "compiler cores")) {
-            values.put(
-                    "mixed.peer." + figure,
-                    Figures.exact(measured.stream()
-                            .mapToDouble(row -> ofPeer(row, figure))
-                            .sum()));
-        }
-        long slower = measured.stream()
-                .filter(row -> inMix(row, "p99 ms") > ofPeer(row, "fixed p99 ms"))
+        double due = parts.stream()
+                .mapToDouble(row -> inMix(OverviewRow.OURS, row, "due/s"))
+                .sum();
+        long faster = parts.stream()
+                .filter(row -> inMix(OverviewRow.OURS, row, "p99 ms") < inMix(OverviewRow.PEER, row, "p99 ms"))
                 .count();
-        values.put("mixed.loads", Integer.toString(measured.size()));
-        values.put("mixed.slowerLoads", Long.toString(slower));
-        putRange(values, "mixed.althing.p99", measured.stream().mapToDouble(row -> inMix(row, "p99 ms")));
-        putRange(values, "mixed.peer.p99", measured.stream().mapToDouble(row -> ofPeer(row, "fixed p99 ms")));
+        values.put("mixed.due", Figures.exact(due));
+        values.put("mixed.behind", String.join(", ", behind));
+        values.put("mixed.loads", Integer.toString(parts.size()));
+        values.put("mixed.fasterLoads", Long.toString(faster));
     }
 
-    private double inMix(OverviewRow row, String figure) {
-        return number("mixed.althing." + row.load() + " " + figure);
+    private double inMix(String side, OverviewRow row, String figure) {
+        return number("mixed." + side + "." + row.load() + " " + figure);
     }
 
     private static void putRange(Map<String, String> values, String name, DoubleStream numbers) {

@@ -4,6 +4,7 @@ import static io.althing.bench.harness.LoadSetting.MEMBERS;
 import static io.althing.bench.harness.LoadSetting.SECONDS;
 import static io.althing.bench.harness.LoadSetting.SETTLE;
 import static io.althing.bench.harness.LoadSetting.THEN_RATE;
+import static io.althing.bench.harness.LoadSetting.THEN_SECONDS;
 import static io.althing.bench.harness.LoadSetting.WARM_UP;
 
 import io.althing.bench.harness.LoadSetting;
@@ -16,10 +17,10 @@ import java.util.stream.Stream;
 
 /// One row of the overview: the same load on Althing and on another system.
 ///
-/// The lengths of the turns keep a complete run below half an hour. A peer in a JVM never gets a
+/// The lengths of the turns keep a complete run at about an hour. A peer in a JVM never gets a
 /// shorter turn than Althing, so a short turn can only put Althing at a disadvantage.
 ///
-/// @param peer the name of the other system, or an empty string if there is none
+/// @param peer the name of the other system
 /// @param ourWarmUp the seconds before Althing is measured
 record OverviewRow(String name, String title, String load, String peer, int members, int ourWarmUp, int peerWarmUp) {
     /// The rows that repeat one request.
@@ -32,10 +33,11 @@ record OverviewRow(String name, String title, String load, String peer, int memb
             new OverviewRow("redis", "Redis: locks", "redis-lock", "redis", 1, 25, 10),
             new OverviewRow("redlock", "Redlock: locks", "redis-lock", "redis", 3, 60, 10),
             new OverviewRow("kafka", "Kafka: messages", "messages", "kafka", 3, 40, 55),
-            new OverviewRow("seata", "Seata: transactions", "seata", "seata", 1, 35, 40),
+            new OverviewRow("seata", "Seata: transactions", "seata", "seata", 1, 60, 60),
             new OverviewRow("kubernetes", "kube-apiserver: writes", "kubernetes", "kube-apiserver", 1, 20, 10));
 
-    static final OverviewRow MIXED = new OverviewRow("mixed", "All features at once", "mixed", "", 3, 70, 0);
+    static final OverviewRow MIXED =
+            new OverviewRow("mixed", "All features at once", "mixed", PeerSystems.ALL, 3, 120, 180);
     static final OverviewRow RECOVERY =
             new OverviewRow("recovery", "Recovery", "recovery", PeerSystems.NEWEST_ETCD, 3, 10, 10);
     static final OverviewRow RESTART =
@@ -46,24 +48,18 @@ record OverviewRow(String name, String title, String load, String peer, int memb
             .flatMap(List::stream)
             .toList();
 
+    private static final double SETTLE_SECONDS = 60;
+
     // The names of the two turns of a row.
     static final String OURS = "althing";
     static final String PEER = "peer";
 
     /// The peer comes first. If it is missing, Althing's turn would be of no use.
-    List<String> sides() {
-        return peer.isEmpty() ? List.of(OURS) : List.of(PEER, OURS);
-    }
+    static final List<String> SIDES = List.of(PEER, OURS);
 
     /// Of the two rows with locks, only the replicated one is compared with the mixed load.
     boolean isInMix() {
         return !name.equals("redis");
-    }
-
-    /// Names the other system's servers, in words that fit into a text of any language.
-    String servers() {
-        String system = peer.equals("redis") ? "Redis" : title.substring(0, title.indexOf(':'));
-        return members + " × " + system + (peer.equals("kube-apiserver") ? " + 1 × etcd" : "");
     }
 
     /// Returns the settings of a turn, with all times multiplied by `scale`.
@@ -73,9 +69,12 @@ record OverviewRow(String name, String title, String load, String peer, int memb
                 .with(MEMBERS, members)
                 .with(WARM_UP, side.equals(OURS) ? ourWarmUp : peerWarmUp);
         if (TRAFFIC.contains(this)) {
-            settings = settings.with(THEN_RATE, MixedLoad.rate(load)).with(SETTLE, 1.5);
+            // A member returns memory within a minute after full speed, which is no part of an ordinary load. The
+            // peers with a short warm-up have no JIT compiler, and need no time to settle.
+            double settle = side.equals(OURS) ? SETTLE_SECONDS : peerWarmUp;
+            settings = settings.with(THEN_RATE, MixedLoad.rate(load)).with(SETTLE, settle);
         }
-        for (LoadSetting time : List.of(WARM_UP, SECONDS, SETTLE)) {
+        for (LoadSetting time : List.of(WARM_UP, SECONDS, SETTLE, THEN_SECONDS)) {
             settings = settings.with(time, scale * settings.get(time));
         }
         return settings;

@@ -116,7 +116,7 @@ public final class OverviewRun {
         for (OverviewRow row : rows) {
             try {
                 System.out.println(
-                        row.name() + ": " + system(row, row.sides().getFirst()).prepare());
+                        row.name() + ": " + system(row, OverviewRow.PEER).prepare());
             } catch (IOException e) {
                 System.out.println(row.name() + ": " + e.getMessage());
                 missing.add(row.name());
@@ -134,7 +134,7 @@ public final class OverviewRun {
     void measure(List<OverviewRow> rows) throws IOException {
         for (OverviewRow row : rows) {
             try {
-                for (String side : row.sides()) {
+                for (String side : OverviewRow.SIDES) {
                     if (!page.isFinished(row.name() + "." + side)) {
                         measure(row, side);
                     }

@@ -29,9 +29,15 @@ import org.apache.zookeeper.Version;
 
 /// The systems that Althing replaces. Each JVM has the heap that its start script sets.
 public final class PeerSystems {
+    /// All replaced systems at once, each for its part of the mixed load.
+    public static final String ALL = "all";
+
+    /// etcd for locks beside Kafka for messages.
+    public static final String ETCD_AND_KAFKA = "etcd-and-kafka";
+
     /// These servers open a port on all interfaces without authentication, so they run only if
     /// they are named.
-    public static final List<String> EXPOSED = List.of("nacos", "seata", "rocketmq");
+    public static final List<String> EXPOSED = List.of("nacos", "seata", "rocketmq", ALL);
 
     /// The newest etcd if Go can build it, and otherwise the etcd on the path.
     public static final String NEWEST_ETCD = "newest-etcd";
@@ -70,6 +76,29 @@ public final class PeerSystems {
     }
 
     public MeasuredSystem named(String name) {
+        return switch (name) {
+            case ALL ->
+                new SideBySide(List.of(
+                        part("put", NEWEST_ETCD),
+                        part("znode-write", "zookeeper"),
+                        part("consul-put", "consul"),
+                        part("redis-lock", "redis"),
+                        part("messages", "kafka"),
+                        part("nacos-publish", "nacos"),
+                        part("apollo-read", "apollo"),
+                        part("seata", "seata"),
+                        part("kubernetes", "kube-apiserver")));
+            case ETCD_AND_KAFKA -> new SideBySide(List.of(part("lock", NEWEST_ETCD), part("messages", "kafka")));
+            default -> peer(name);
+        };
+    }
+
+    private SideBySide.Part part(String load, String name) {
+        Peer peer = peer(name);
+        return new SideBySide.Part(load, peer, peer.isReplicated);
+    }
+
+    private Peer peer(String name) {
         boolean isSynced = !name.endsWith("-unsynced");
         String note = isSynced ? "" : " without syncs";
         return switch (name) {

@@ -5,6 +5,7 @@ import static io.althing.bench.harness.LoadSetting.RATE;
 import static io.althing.bench.harness.LoadSetting.SECONDS;
 import static io.althing.bench.harness.LoadSetting.SETTLE;
 import static io.althing.bench.harness.LoadSetting.THEN_RATE;
+import static io.althing.bench.harness.LoadSetting.THEN_SECONDS;
 import static io.althing.bench.harness.LoadSetting.WARM_UP;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,7 +16,6 @@ import io.althing.bench.harness.Benchmark;
 import io.althing.bench.harness.Figures;
 import io.althing.bench.harness.LoadSettings;
 import io.althing.bench.harness.MeasuredSystem;
-import io.althing.bench.harness.TrafficPhases;
 import io.althing.bench.load.MixedLoad;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,7 +34,7 @@ class OverviewPageTest {
     private static final Path CHECKOUT = Path.of("../..");
 
     /// The time for which all turns may apply load. Starts, recoveries and restarts come on top.
-    private static final double LOAD_SECONDS_MAX = 20 * 60;
+    private static final double LOAD_SECONDS_MAX = 55 * 60;
 
     @TempDir
     Path folder;
@@ -74,9 +74,11 @@ class OverviewPageTest {
                 .note("failures", 0);
         return switch (load.name()) {
             case "mixed" -> {
-                OverviewRow.TRAFFIC.forEach(
-                        row -> fixed(figures, row.load(), MixedLoad.rate(row.load()), "mixed." + row.load()));
-                yield figures.note("memory MiB", 1_500).note("cores", 1.1);
+                for (OverviewRow row : OverviewRow.TRAFFIC) {
+                    double p99 = isOurs && !row.name().equals("seata") ? 10 : 20;
+                    fixed(figures, row.load(), MixedLoad.rate(row.load()), name + "." + row.load(), p99);
+                }
+                yield figures.note("memory MiB", isOurs ? 1_500 : 4_500).note("cores", isOurs ? 1.1 : 1.9);
             }
             case "recovery" -> figures.note("idle member MiB", 30).note("failover s", 1);
             case "restart" ->
@@ -84,7 +86,7 @@ class OverviewPageTest {
                         .note("lowest requests/s", 3_900)
                         .note("highest p99 ms", isOurs ? 100 : 300);
             default ->
-                fixed(figures, "fixed", settings.get(THEN_RATE), name)
+                fixed(figures, "fixed", settings.get(THEN_RATE), name, 20)
                         .note("cold requests/s", isOurs ? 1_000 : isSlowStarter ? 0 : 2_000)
                         .note("requests/s", isOurs || isSlowStarter ? 8_000 : 2_000)
                         .note("cold p99 ms", 90)
@@ -98,11 +100,11 @@ class OverviewPageTest {
         };
     }
 
-    private Figures fixed(Figures figures, String prefix, double due, String turn) {
+    private Figures fixed(Figures figures, String prefix, double due, String turn, double p99) {
         return figures.note(prefix + " due/s", due)
                 .note(prefix + " requests/s", behind.contains(turn) ? 0.9 * due : due)
                 .note(prefix + " p50 ms", 2)
-                .note(prefix + " p99 ms", 20);
+                .note(prefix + " p99 ms", p99);
     }
 
     private Path page() {
@@ -138,16 +140,17 @@ class OverviewPageTest {
     }
 
     @Test
-    void aCompleteRunAddsUpThePeersAndFillsEveryRowOfTheReadmes() throws IOException {
+    void aCompleteRunComparesTheMixAndFillsEveryRowOfTheReadmes() throws IOException {
         assertThat(runAll())
                 .contains("| all | abc123 | today | 2 cores |")
                 .contains(
                         "| memory at the end, MiB | 1,500 | 4,500 |",
-                        "| CPU without the JIT compilers, cores | 1.10 | 2.25 |")
+                        "| CPU without the JIT compilers, cores | 1.10 | 1.90 |")
+                .contains("p99 was lower in 8 of 9 loads", "| etcd: puts | 200 | 2 | 10 | 2 | 20 |")
                 .contains("| etcd: puts | Althing | 1,000 → 8,000 | 90 → 9 | 800 → 80 | 500 | 70 |")
-                .contains("etcd 1.0 | 200 | 2 | 20 | | 0.25 |")
+                .contains("etcd 1.0 | 200 | 2 | 20 | 0.25 |")
                 .contains("| rolling restart under 4,000 puts a second", "of 10 s, ms | 100 | 300 |")
-                .doesNotContain("Not measured", "too low", "not the rate");
+                .doesNotContain("Not measured", "not the rate");
         for (String file : OverviewPage.READMES) {
             assertThat(readmeTable(file))
                     .hasLineCount((int) PageTemplate.text(file).lines().count())
@@ -165,15 +168,13 @@ class OverviewPageTest {
     void missingSystemsAndMissedRatesAreNamedAndTheOtherRowsStay() throws IOException {
         absent.add("nacos");
         failing.add("seata.seata");
-        behind.addAll(List.of("mixed.messages", "consul"));
+        behind.addAll(List.of("althing.messages", "all.put", "consul"));
         assertThat(runAll())
                 .contains("Not measured: Nacos: writes of files (it is not on the path).")
                 .contains("Not measured: Seata: transactions (no leader).")
-                .contains("| memory at the end, MiB | 1,500 | 3,500 |", "not measured: 1 × Nacos, 1 × Seata.")
-                .contains("not the rate: consul 1.0, Althing (kafka).", "| 45, **not the rate** |")
+                .contains("not the rate: the peers (etcd), Althing (kafka).", "| 45, **not the rate** |")
                 .contains("| kube-apiserver: writes | Althing |");
-        assertThat(readmeTable("README.md"))
-                .contains("lacks 1 × Nacos, 1 × Seata", "rate: consul 1.0, Althing (kafka)");
+        assertThat(readmeTable("README.md")).contains("rate: the peers (etcd), Althing (kafka)");
         assertThatThrownBy(() -> newRun("abc123").prepare(OverviewRow.ALL)).hasMessageEndingWith(": nacos");
     }
 
@@ -194,6 +195,7 @@ class OverviewPageTest {
         run("abc123", rows("mixed", "etcd", "kafka"));
         assertThat(started)
                 .containsExactly(
+                        "mixed.all*3",
                         "mixed.althing*3",
                         "put.newest-etcd*3",
                         "put.althing*3",
@@ -205,18 +207,20 @@ class OverviewPageTest {
     @Test
     void theTurnsFitIntoTheirTimeAndNoJvmHasAShorterTurnThanAlthing() {
         double traffic = OverviewRow.TRAFFIC.stream()
-                .flatMap(row -> row.sides().stream().map(side -> row.settings(side, 1)))
+                .flatMap(row -> OverviewRow.SIDES.stream().map(side -> row.settings(side, 1)))
                 .mapToDouble(each -> seconds(each) + each.get(SECONDS))
                 .sum();
+        double mixed = OverviewRow.SIDES.stream()
+                .mapToDouble(side -> seconds(OverviewRow.MIXED.settings(side, 1)))
+                .sum();
 
-        assertThat(traffic + seconds(OverviewRow.MIXED.settings(OverviewRow.OURS, 1)))
-                .isLessThanOrEqualTo(LOAD_SECONDS_MAX);
-        assertThat(rows("zookeeper", "nacos", "apollo", "kafka", "seata"))
+        assertThat(traffic + mixed).isLessThanOrEqualTo(LOAD_SECONDS_MAX);
+        assertThat(rows("mixed", "zookeeper", "nacos", "apollo", "kafka", "seata"))
                 .allMatch(row -> row.peerWarmUp() >= row.ourWarmUp());
     }
 
     private static double seconds(LoadSettings turn) {
-        return turn.get(WARM_UP) + turn.get(SETTLE) + TrafficPhases.SECOND_PHASE * turn.get(SECONDS);
+        return turn.get(WARM_UP) + turn.get(SETTLE) + turn.get(THEN_SECONDS);
     }
 
     @Test
