@@ -267,6 +267,11 @@ final class Driver implements AutoCloseable {
         ChildProgram.signal(process.pid(), signal);
     }
 
+    /// See [Sdk#crashesAt].
+    boolean crashesAt(Scenario.Stop stop) {
+        return sdk.crashesAt(stop);
+    }
+
     /// Kills the driver with SIGKILL, and starts it again without a client.
     void restart() throws IOException {
         ChildProgram.kill(process);

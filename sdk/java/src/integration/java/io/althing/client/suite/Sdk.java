@@ -1,5 +1,6 @@
 package io.althing.client.suite;
 
+import io.althing.client.suite.Scenario.Stop;
 import io.althing.testkit.peer.GoBuild;
 import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.ForeignPrograms;
@@ -32,6 +33,17 @@ enum Sdk {
                 : Stream.of(names.toUpperCase(Locale.ROOT).split(",", -1))
                         .map(Sdk::valueOf)
                         .toList();
+    }
+
+    /// Returns whether this stop ends the driver without stopping its consumers. The cluster sees a
+    /// crash then, which may cost a message an attempt.
+    boolean crashesAt(Stop stop) {
+        return switch (stop) {
+            case Stop.Orderly _ -> false;
+            case Stop.Exit(String how) -> this == GO || how.equals("halt");
+            case Stop.Signal(String name) -> this != JAVA && name.equals("TERM");
+            case Stop.Kill() -> true;
+        };
     }
 
     /// Builds the driver, and returns its program. Skips the test if the language is not installed.

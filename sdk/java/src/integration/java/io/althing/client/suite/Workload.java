@@ -129,6 +129,11 @@ sealed interface Workload {
                     assertThat(handle.attempts(script))
                             .as("attempts of %s", script)
                             .isEqualTo(isFailing ? List.of(1, 2) : List.of(1));
+                } else if (!isFailing && !handle.driver().crashesAt(scenario.stop())) {
+                    // The stop may cut a handler short. Its message then runs again, with the same attempt.
+                    assertThat(handle.attempts(script))
+                            .as("attempts of %s", script)
+                            .containsOnly(1);
                 }
                 if (scenario.callback().equals("process")) {
                     assertThat(operator.value(name + "/count/" + script.id()))
