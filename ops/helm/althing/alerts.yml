@@ -360,7 +360,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.job }}: {{ $value }} branch(es) of transactions have calls that keep failing"
+          summary: "{{ $labels.job }}: branches of transactions whose calls keep failing: {{ $value }}"
           runbook: "`ctl tx list --stuck` shows the transactions, and `ctl tx show ID` the last response of the participant."
       - alert: AlthingConsumersBehind
         expr: max by (job, topic, group) (althing_group_waiting_messages{job=~"althing.*"}) > 10000 and max by (job, topic, group) (deriv(althing_group_waiting_messages{job=~"althing.*"}[10m])) > 0
@@ -374,7 +374,7 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.job }}: no consumer of {{ $labels.group }} could process {{ $value }} message(s)"
+          summary: "{{ $labels.job }}: messages that no consumer of {{ $labels.group }} could process: {{ $value }}"
           runbook: "`ctl topic read {{ $labels.group }}.dead-letters` shows their errors. Then use `ctl group replay` or `ctl group discard`."
       - alert: AlthingStateLockOld
         expr: max by (job) (althing_stack_oldest_lock_seconds{job=~"althing.*"}) > 7200
@@ -387,7 +387,7 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.job }}: {{ $value }} stack(s) have an interrupted apply"
+          summary: "{{ $labels.job }}: stacks with an interrupted apply: {{ $value }}"
           runbook: "`ctl state list` names them. Run `ctl stack recover` in the folder of each."
       - alert: AlthingStackDrifted
         expr: max by (job, stack) (althing_stack_drifted_resources{job=~"althing.*"} + althing_stack_drift_check_failed{job=~"althing.*"}) > 0

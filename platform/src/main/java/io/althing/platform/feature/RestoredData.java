@@ -1,5 +1,6 @@
 package io.althing.platform.feature;
 
+import io.althing.api.mapping.Plural;
 import io.althing.platform.read.OwnState;
 import io.althing.platform.secret.MasterKeys;
 import io.althing.platform.secret.StoredDataKey;
@@ -50,7 +51,8 @@ public record RestoredData(StoreView store, @Nullable MasterKeys masterKeys) {
         } catch (IllegalStateException | IllegalArgumentException e) {
             throw new IOException(String.valueOf(e.getMessage()), e);
         }
-        List<String> found = new ArrayList<>(List.of(rows == 0 ? "no data" : rows + " row(s)" + largest(rowsByTable)));
+        List<String> found =
+                new ArrayList<>(List.of(rows == 0 ? "no data" : Plural.of(rows, "row") + largest(rowsByTable)));
         if (!isComplete) {
             found.add("too large for this heap to check the invariants between rows");
         }
@@ -59,7 +61,7 @@ public record RestoredData(StoreView store, @Nullable MasterKeys masterKeys) {
             decrypt(each);
         }
         if (!dataKeys.isEmpty()) {
-            found.add(dataKeys.size() + " data key(s) decrypted");
+            found.add(Plural.of(dataKeys.size(), "data key") + " decrypted");
         }
         return String.join("; ", found);
     }

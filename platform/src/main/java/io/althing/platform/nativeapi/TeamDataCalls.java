@@ -1,6 +1,7 @@
 package io.althing.platform.nativeapi;
 
 import com.google.protobuf.ByteString;
+import io.althing.api.mapping.Plural;
 import io.althing.api.v1.ReadTeamDataRequest;
 import io.althing.api.v1.TeamDataPage;
 import io.althing.api.v1.TeamDataWritten;
@@ -99,7 +100,7 @@ final class TeamDataCalls {
             String type = request.getIsErasure() ? "team.delete-data" : "team.restore";
             command = new Command.Audited(
                     origin,
-                    new AuditAction(type, team.name(), rows.size() + " row(s) of " + request.getPart()),
+                    new AuditAction(type, team.name(), Plural.of(rows.size(), "row") + " of " + request.getPart()),
                     command);
         }
         if (!isOfKeys) {

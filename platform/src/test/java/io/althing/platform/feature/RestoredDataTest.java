@@ -36,7 +36,7 @@ class RestoredDataTest {
 
     @Test
     void allRowsAreCounted() throws IOException {
-        assertThat(check(_ -> {})).isEqualTo("200 row(s)");
+        assertThat(check(_ -> {})).isEqualTo("200 rows");
     }
 
     @Test

@@ -356,6 +356,6 @@ class TeamDataTest {
         // Timers and the old versions of sharded keys count too, until they end.
         assertThat(storedBytes("shop")).isBetween(stored * 3 / 4, stored * 4 / 3);
         assertThat(ok(root, "team restore shop --yes --file " + file + " " + keys))
-                .contains(": 0 change(s)");
+                .contains(": 0 changes");
     }
 }

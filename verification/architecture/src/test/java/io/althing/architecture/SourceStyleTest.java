@@ -21,6 +21,7 @@ class SourceStyleTest {
     static final Path ROOT = root();
     private static final Pattern METHOD = Pattern.compile("^ {4,8}[\\w@<].*\\) *(throws [\\w., ]+)?\\{$");
     private static final Pattern NAMED_TEST = Pattern.compile("`(\\w+Test)\\.(\\w+)`");
+    private static final Pattern PLURAL_IN_PARENTHESES = Pattern.compile("\"[^\"]*[a-z]\\(e?s\\)[^\"]*\"");
     private static final Pattern LINK = Pattern.compile("\\]\\(([^)#]+)(#[^)]*)?\\)");
 
     /// Code that must not be in the sources, with what to do instead. Written in two parts, so that
@@ -130,6 +131,25 @@ class SourceStyleTest {
             for (int i = 0; i < lines.size(); i++) {
                 for (String finding : bannedWords.in(path, lines.get(i))) {
                     findings.add(at(file, i) + finding);
+                }
+            }
+        }
+        assertThat(findings).isEmpty();
+    }
+
+    /// The feature for Kubernetes is exempt, because it repeats the messages of Kubernetes.
+    @Test
+    void messagesHaveNoPluralInParentheses() throws IOException {
+        List<String> findings = new ArrayList<>();
+        for (Path file : files(".java")) {
+            String path = ROOT.relativize(file).toString();
+            if (!path.contains("/src/main/") || path.startsWith("features/kubernetes/")) {
+                continue;
+            }
+            List<String> lines = Files.readAllLines(file);
+            for (int i = 0; i < lines.size(); i++) {
+                if (PLURAL_IN_PARENTHESES.matcher(lines.get(i)).find()) {
+                    findings.add(at(file, i) + "write the number and its noun with Plural.of");
                 }
             }
         }

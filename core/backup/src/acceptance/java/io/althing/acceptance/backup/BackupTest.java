@@ -211,7 +211,7 @@ class BackupTest {
             assertThat(restore(cluster, 0, "--index", lastIndex(pieces)))
                     .startsWith("althing: " + piece + " is damaged: its content does not match the hash at its end");
             assertThat(CtlRunner.output("backup", "verify", "--from", vault().toString()))
-                    .contains("1 fault(s) in the backups:")
+                    .contains("1 fault in the backups:")
                     .contains("fault: " + piece + " is damaged");
             Files.delete(piece);
             assertThat(restore(cluster, 0, "--index", lastIndex(pieces)))

@@ -1,5 +1,6 @@
 package io.althing.cli.local;
 
+import io.althing.api.mapping.Plural;
 import io.althing.client.Althing;
 import io.althing.client.AlthingOptions;
 import io.althing.client.error.AlthingException;
@@ -26,7 +27,7 @@ final class LocalShards {
         int count = wanted.orElse(Math.max(1, recorded));
         if (recorded > 0 && count != recorded) {
             throw LauncherException.failed(
-                    folder + " holds " + recorded + " cluster(s), not " + count + "; use another --data.");
+                    folder + " holds " + Plural.of(recorded, "cluster") + ", not " + count + "; use another --data.");
         }
         if (size * count > LocalMember.COUNT_MAX) {
             throw LauncherException.misused(

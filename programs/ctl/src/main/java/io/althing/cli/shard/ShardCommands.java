@@ -1,5 +1,6 @@
 package io.althing.cli.shard;
 
+import io.althing.api.mapping.Plural;
 import io.althing.cli.command.Argument;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandGroup;
@@ -192,7 +193,7 @@ public final class ShardCommands {
                 }
                 return pairs.get().size() / 2;
             });
-            commonOptions.print("Committed " + count + " key(s).", "keys", count);
+            commonOptions.print("Committed " + Plural.of(count, "key") + ".", "keys", count);
         }
     }
 
@@ -206,7 +207,7 @@ public final class ShardCommands {
                 tx.delete(commonOptions.key(key.get()));
                 return exists ? 1 : 0;
             });
-            commonOptions.print("Deleted " + count + " key(s).", "deleted", count);
+            commonOptions.print("Deleted " + Plural.of(count, "key") + ".", "deleted", count);
         }
     }
 
@@ -214,7 +215,8 @@ public final class ShardCommands {
         @Override
         protected void execute(Althing althing) {
             int removed = althing.shards().admin().cleanUp();
-            commonOptions.print("Removed " + removed + " lock(s) and decision(s) of transactions.", "removed", removed);
+            String noun = removed == 1 ? "lock or decision of a transaction" : "locks and decisions of transactions";
+            commonOptions.print("Removed " + removed + " " + noun + ".", "removed", removed);
         }
     }
 }

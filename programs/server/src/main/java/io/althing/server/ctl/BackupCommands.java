@@ -1,5 +1,6 @@
 package io.althing.server.ctl;
 
+import io.althing.api.mapping.Plural;
 import io.althing.backup.Backup;
 import io.althing.backup.BackupCatalog;
 import io.althing.backup.BackupVerification;
@@ -101,7 +102,8 @@ final class BackupCommands {
                 faults.addAll(findings.faults());
             }
             if (!faults.isEmpty()) {
-                throw CommandFailure.failed(faults.size() + " fault(s) in the backups:\n" + String.join("\n", lines));
+                throw CommandFailure.failed(
+                        Plural.of(faults.size(), "fault") + " in the backups:\n" + String.join("\n", lines));
             }
             return String.join("\n", lines) + "\nAll hashes match.";
         }

@@ -1,5 +1,6 @@
 package io.althing.server.ctl;
 
+import io.althing.api.mapping.Plural;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.terminal.Terminal;
 import io.althing.node.Member;
@@ -165,8 +166,8 @@ final class BackupDrill {
         }
         long keys = store.rangeUnchecked(RangeQuery.withoutValues(new KeyRange(Bytes.EMPTY, null), 1))
                 .count();
-        return keys + " key(s), " + store.leaseCount() + " lease(s), "
-                + store.auth().users().size() + " user(s); authentication is "
+        return Plural.of(keys, "key") + ", " + Plural.of(store.leaseCount(), "lease") + ", "
+                + Plural.of(store.auth().users().size(), "user") + "; authentication is "
                 + (store.auth().isEnabled() ? "on" : "off");
     }
 

@@ -1,6 +1,7 @@
 package io.althing.server.ctl;
 
 import com.google.protobuf.ByteString;
+import io.althing.api.mapping.Plural;
 import io.althing.backup.Backup;
 import io.althing.backup.RestorePlan;
 import io.althing.backup.RestorePoint;
@@ -94,11 +95,11 @@ final class TeamData {
                     isErasure = true;
                     freeze();
                     rewrite(_ -> {});
-                    yield "Deleted the data of the team " + team + ": " + rows + " row(s)";
+                    yield "Deleted the data of the team " + team + ": " + Plural.of(rows, "row");
                 }
             };
             List<String> notes = left.entrySet().stream()
-                    .map(each -> each.getValue() + " row(s) of " + each.getKey())
+                    .map(each -> Plural.of(each.getValue(), "row") + " of " + each.getKey())
                     .toList();
             output.print(
                     summary + notes.stream().map(note -> "\nLeft out " + note).collect(Collectors.joining()),
@@ -140,7 +141,8 @@ final class TeamData {
             }
         });
         save(plain, file, cipher);
-        return "Exported " + rows + " row(s) of the team " + team + " at revision " + header.revision() + " to " + file
+        return "Exported " + Plural.of(rows, "row") + " of the team " + team + " at revision " + header.revision()
+                + " to " + file
                 + (cipher.hasKeys() ? ", encrypted" : ", not encrypted, because --secret-keys was not given");
     }
 
@@ -270,7 +272,7 @@ final class TeamData {
             throw e;
         }
         rewrite(sink -> TeamExportFile.read(plain, sink));
-        return "Restored the team " + team + " to revision " + header.revision() + ": " + rows + " change(s)";
+        return "Restored the team " + team + " to revision " + header.revision() + ": " + Plural.of(rows, "change");
     }
 
     private void showDifferences(Path plain) throws IOException {

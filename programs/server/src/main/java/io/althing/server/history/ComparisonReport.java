@@ -1,5 +1,6 @@
 package io.althing.server.history;
 
+import io.althing.api.mapping.Plural;
 import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Json;
 import io.althing.store.data.ChangeAuthor;
@@ -29,7 +30,7 @@ public record ComparisonReport(Comparison comparison, String firstName, String s
             lines.add(head + "nothing that the other side lacks.");
             return;
         }
-        lines.add(head + side.total() + " change(s) that the other side lacks: "
+        lines.add(head + Plural.of(side.total(), "change") + " that the other side lacks: "
                 + side.counts().entrySet().stream()
                         .map(each -> each.getKey() + " " + each.getValue())
                         .collect(Collectors.joining(", ")));
