@@ -160,7 +160,7 @@ class OrderedCallsTest {
         List<Answer<List<Long>>> sent = publishMegabytes(althing, 8);
         List<Request> inFlight = List.of(next(), next(), next(), next());
 
-        // Each response makes room for exactly one message, which must be the oldest that waits.
+        // Each response lets the client send one more message, which must be the oldest that waits.
         List<Request> later = new ArrayList<>();
         for (Request each : inFlight) {
             each.respond().run();

@@ -220,7 +220,7 @@ class MemoryLimitsTest {
     }
 
     @Test
-    void twoTeamsLeaveRoomForRootAndForSmallTeams() {
+    void twoTeamsLeaveMemoryForRootAndForSmallTeams() {
         solo.create(MAPS, "first", "{}");
         List.of("shop", "bank", "lab").forEach(this::addNamespace);
         List.of("shop", "bank", "lab").forEach(this::addTeam);
