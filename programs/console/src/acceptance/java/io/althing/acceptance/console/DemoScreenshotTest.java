@@ -46,6 +46,7 @@ class DemoScreenshotTest {
             ConsoleBrowser.picture(page, "overview");
 
             assertThat(topics.locator("[data-test=traffic]")).containsText("app-warehouse", patiently);
+            topics.locator("[data-test=traffic]").scrollIntoViewIfNeeded();
             ConsoleBrowser.picture(topics, "topics");
 
             demo.awaitResult().orThrow();
