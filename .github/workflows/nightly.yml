@@ -90,7 +90,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        test: [ChartOnNodeTest, ChartOnKubeletTest, ComposeOnEnginesTest, ImageOnEnginesTest]
+        test: [ChartOnNodeTest, ChartOnKubeletTest, ComposeOnEnginesTest, ConformanceTest, ImageOnEnginesTest]
     steps:
       - uses: actions/checkout@v5
         with:
@@ -105,6 +105,11 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
+      - uses: actions/setup-go@v6
+        if: matrix.test == 'ConformanceTest'
+        with:
+          go-version-file: protocols/kubernetes/src/integration/go/go.mod
+          cache-dependency-path: protocols/kubernetes/src/integration/go/go.sum
       - run: sudo apt-get update -qq && sudo apt-get install -y -qq mmdebstrap debian-archive-keyring
       - run: sudo git config --system safe.directory '*'
       - run: sudo -E env "PATH=$PATH" .ci/run --thorough --only ${{ matrix.test }}

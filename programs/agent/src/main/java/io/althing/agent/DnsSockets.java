@@ -3,6 +3,7 @@ package io.althing.agent;
 import io.althing.protocol.dns.answer.DnsResponder;
 import io.althing.protocol.dns.answer.Recursors;
 import io.althing.protocol.dns.answer.SourceLimits;
+import io.althing.store.share.FairSlots;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
@@ -16,43 +17,54 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Arrays;
 import java.util.concurrent.Semaphore;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Answers DNS queries over UDP and TCP. Each UDP query and each TCP connection has its own thread,
 /// because the first query for a name blocks until a member responds.
-final class DnsSockets implements AutoCloseable {
+public final class DnsSockets implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(DnsSockets.class.getName());
     private static final int QUERY_BYTES_MAX = 4_096;
     private static final int BIND_ATTEMPTS_MAX = 20;
     private static final int IDLE_MILLIS = 10_000;
 
     /// The limit for concurrent UDP queries, and separately for TCP connections. Further queries
-    /// and connections are dropped.
+    /// and connections are dropped. One client cannot take all connections.
     private static final int CONCURRENT_MAX = 1_000;
 
     private final DatagramSocket udp;
     private final ServerSocket tcp;
-    private final DnsResponder responder;
-    private final Recursors recursors;
+    private final Function<InetAddress, DnsResponder> responders;
+    private final Supplier<Recursors> recursors;
     private final SourceLimits sourceLimits;
     private final ListenerThreads listeners = new ListenerThreads();
     private final Semaphore queries = new Semaphore(CONCURRENT_MAX);
-    private final Semaphore connections = new Semaphore(CONCURRENT_MAX);
+    private final FairSlots connections = new FairSlots(CONCURRENT_MAX);
 
     DnsSockets(InetSocketAddress address, DnsResponder responder, Recursors recursors, SourceLimits sourceLimits)
             throws IOException {
+        this(bind(address), _ -> responder, () -> recursors, sourceLimits);
+    }
+
+    /// Serves sockets that are bound already.
+    ///
+    /// @param responders returns the responder for the address of a client
+    public DnsSockets(
+            SocketPair sockets,
+            Function<InetAddress, DnsResponder> responders,
+            Supplier<Recursors> recursors,
+            SourceLimits sourceLimits) {
         this.recursors = recursors;
-        this.responder = responder;
+        this.responders = responders;
         this.sourceLimits = sourceLimits;
-        SocketPair sockets = bind(address);
         this.udp = sockets.udp;
         this.tcp = sockets.tcp;
         listeners.start("dns-udp", this::receive);
         listeners.start("dns-tcp", this::accept);
     }
 
-    private record SocketPair(DatagramSocket udp, ServerSocket tcp) {}
+    public record SocketPair(DatagramSocket udp, ServerSocket tcp) {}
 
     /// Binds both sockets to the same port. For port 0, the operating system chooses a port that is
     /// free for UDP. That port may be in use for TCP, and this method then tries another one.
@@ -116,7 +128,9 @@ final class DnsSockets implements AutoCloseable {
     /// @param isAdmitted whether the client's network is within its rate limit; if not, the client
     ///     is only told to retry over TCP
     private void respond(byte[] query, InetSocketAddress client, boolean isAdmitted) {
-        byte[] response = isAdmitted ? response(query, client.getAddress(), true) : responder.referToTcp(query);
+        byte[] response = isAdmitted
+                ? response(query, client.getAddress(), true)
+                : responders.apply(client.getAddress()).referToTcp(query);
         if (response != null) {
             sourceLimits.countResponse(client.getAddress(), response.length);
             try {
@@ -128,8 +142,8 @@ final class DnsSockets implements AutoCloseable {
     }
 
     private byte @Nullable [] response(byte[] query, InetAddress client, boolean isUdp) {
-        byte[] own = responder.respond(query, isUdp);
-        Supplier<byte[]> completion = own == null ? null : recursors.completion(query, own, client, isUdp);
+        byte[] own = responders.apply(client).respond(query, isUdp);
+        Supplier<byte[]> completion = own == null ? null : recursors.get().completion(query, own, client, isUdp);
         return completion == null ? own : completion.get();
     }
 
@@ -137,9 +151,18 @@ final class DnsSockets implements AutoCloseable {
         while (!tcp.isClosed()) {
             try {
                 Socket socket = tcp.accept();
-                if (!start(connections, () -> respond(socket))) {
+                String client = socket.getInetAddress().getHostAddress();
+                if (!connections.tryAcquire(client)) {
                     socket.close();
+                    continue;
                 }
+                Thread.startVirtualThread(() -> {
+                    try {
+                        respond(socket);
+                    } finally {
+                        connections.release(client);
+                    }
+                });
             } catch (IOException e) {
                 log(tcp.isClosed(), e);
             }

@@ -9,14 +9,14 @@ import java.util.concurrent.TimeUnit;
 
 /// Aborts a read or write when the client stalls. Blocking writes have no timeout of their own.
 /// This class interrupts the thread instead, which closes the socket if the thread is virtual.
-final class TransferDeadline {
+public final class TransferDeadline {
     @Limit(
             of = "time for a request to an agent, or its response, to be transferred",
             per = Limit.Per.REQUEST,
             beyond = "the connection is closed")
-    static final Duration TIME_MAX = Duration.ofSeconds(30);
+    public static final Duration TIME_MAX = Duration.ofSeconds(30);
 
-    interface Transfer<T> {
+    public interface Transfer<T> {
         T run() throws IOException;
     }
 
@@ -25,7 +25,7 @@ final class TransferDeadline {
     /// Runs a transfer with a deadline on the current thread, which must be a virtual thread.
     ///
     /// @throws IOException if the transfer fails or the deadline passes
-    static <T> T within(Duration time, Transfer<T> transfer) throws IOException {
+    public static <T> T within(Duration time, Transfer<T> transfer) throws IOException {
         Thread thread = Thread.currentThread();
         var isLate = new CompletableFuture<Boolean>().completeOnTimeout(true, time.toMillis(), TimeUnit.MILLISECONDS);
         Background.logFailure(isLate.thenAccept(late -> {

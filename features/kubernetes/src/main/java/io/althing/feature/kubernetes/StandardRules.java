@@ -7,6 +7,7 @@ import io.althing.feature.kubernetes.admission.LimitRanges;
 import io.althing.feature.kubernetes.admission.NamespaceRestrictions;
 import io.althing.feature.kubernetes.admission.PodSecurity;
 import io.althing.feature.kubernetes.admission.SignerPermissions;
+import io.althing.feature.kubernetes.admission.TeamQuotas;
 import io.althing.feature.kubernetes.admission.UnenforcedRules;
 import io.althing.feature.kubernetes.admission.ViolationLog;
 import io.althing.feature.kubernetes.api.LocalObjects;
@@ -24,6 +25,7 @@ import io.althing.feature.kubernetes.webhook.WebhookAdmission;
 import io.althing.feature.kubernetes.webhook.WebhookClient;
 import io.althing.feature.kubernetes.webhook.WebhookTransport;
 import io.althing.node.Member;
+import io.althing.store.cluster.FeatureLevel;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -54,7 +56,8 @@ public final class StandardRules {
                         new ChosenAddresses(() -> member.store().auth(), authorization),
                         new LimitRanges(local),
                         new PolicyAdmission(local, violations),
-                        new UnenforcedRules(),
+                        new TeamQuotas(() -> member.store().auth(), authorization, local),
+                        new UnenforcedRules(() -> member.store().membership().featureLevel() >= FeatureLevel.THIRD),
                         new WebhookAdmission(webhooks, local, ignored),
                         new SubjectStamps(() -> member.store().auth())),
                 DefaultRoles::all);

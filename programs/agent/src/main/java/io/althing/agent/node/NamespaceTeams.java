@@ -53,6 +53,21 @@ final class NamespaceTeams {
         return teams;
     }
 
+    /// Returns whether a namespace belongs to a team, or whether that cannot be found out now. It may
+    /// block.
+    boolean mayBeOfTeam(String namespace) {
+        try {
+            refresh(List.of(namespace));
+        } catch (IOException _) {
+            synchronized (this) {
+                if (!known.contains(namespace)) {
+                    return true;
+                }
+            }
+        }
+        return !NetworkRules.teamOf(namespace, teams).isEmpty();
+    }
+
     /// Returns whether two namespaces belong to two different teams.
     boolean areApart(String namespace, String other) {
         return NetworkRules.areApart(namespace, other, teams);

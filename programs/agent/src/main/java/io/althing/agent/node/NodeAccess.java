@@ -3,10 +3,14 @@ package io.althing.agent.node;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.agent.node.api.NodeApi;
+import io.althing.agent.node.dns.ClusterRecords;
+import io.althing.agent.node.dns.PodDns;
 import io.althing.agent.node.pod.ClusterAccess;
 import io.althing.agent.node.proxy.ApiTunnel;
 import io.althing.agent.node.proxy.ServiceNames;
+import io.althing.agent.node.proxy.ServiceProxy;
 import io.althing.agent.node.runtime.NetworkRules;
+import io.althing.agent.node.runtime.PodNetwork;
 import io.althing.feature.kubernetes.object.Metadata;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -23,6 +27,7 @@ record NodeAccess(
         NodeApi api,
         ApiTunnel tunnel,
         PodNames names,
+        @Nullable PodDns dns,
         PodFirewall firewall,
         NodeVolumes volumes)
         implements ClusterAccess {
@@ -74,7 +79,8 @@ record NodeAccess(
 
     /// Writes the names of the Services, and that of the API if clients can use it without a port.
     /// The firewall changes first, so that the name of a shared Service works as soon as it resolves.
-    void updateNames(List<ServiceNames.Entry> ofServices, Collection<ObjectNode> services) throws IOException {
+    void updateNames(ServiceProxy proxy, Collection<ObjectNode> services) throws IOException {
+        List<ServiceNames.Entry> ofServices = proxy.names();
         List<ServiceNames.Entry> all = new ArrayList<>(ofServices);
         if (apiAddress().getPort() == ApiTunnel.HTTPS_PORT) {
             all.removeIf(
@@ -83,6 +89,13 @@ record NodeAccess(
         }
         names.teams.refresh(services.stream().map(Metadata::namespace).toList());
         firewall.share(ofServices, services);
-        names.update(all, services);
+        List<ServiceNames.Entry> addresses = new ArrayList<>(names.update(all, services));
+        if (dns != null) {
+            // Charts pass this name to nginx as its resolver.
+            addresses.removeIf(each ->
+                    each.namespace().equals("kube-system") && each.name().equals("kube-dns"));
+            addresses.add(new ServiceNames.Entry("kube-system", "kube-dns", PodNetwork.NAME_SERVER));
+            dns.update(new ClusterRecords(addresses, proxy.ports(), services));
+        }
     }
 }

@@ -1,20 +1,25 @@
 package io.althing.agent.node;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.agent.node.api.NodeApi;
 import io.althing.agent.node.api.NodeEventWriter;
 import io.althing.agent.node.api.RepeatedFailure;
 import io.althing.agent.node.api.Wakeups;
 import io.althing.agent.node.api.WatchedObjects;
+import io.althing.agent.node.dns.PodDns;
 import io.althing.agent.node.oci.OciRuntime;
 import io.althing.agent.node.oci.OciSettings;
 import io.althing.agent.node.pod.PodHost;
 import io.althing.agent.node.pod.PortPool;
 import io.althing.agent.node.proxy.ApiTunnel;
+import io.althing.agent.node.proxy.LoadBalancers;
 import io.althing.agent.node.proxy.ServiceProxy;
 import io.althing.agent.node.runtime.ContainerRuntime;
+import io.althing.agent.node.runtime.PodNetwork;
 import io.althing.agent.node.runtime.ProcessRuntime;
 import io.althing.feature.kubernetes.object.ApiResource;
 import io.althing.feature.kubernetes.object.LocalVolumes;
+import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.platform.settings.TrustedAuthorities;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,6 +29,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -133,6 +140,7 @@ public final class NodeAgent implements AutoCloseable {
                 api,
                 new ApiTunnel(directory.id(), runtime.network()),
                 new PodNames(path.resolve("pods"), options.address(), teams, this::routesChanged),
+                runtime.network() instanceof PodNetwork network ? new PodDns(network) : null,
                 new PodFirewall(runtime.network(), api, teams),
                 new NodeVolumes(api, options.name(), path.resolve("volumes"), runtime.isolates(), events));
     }
@@ -175,10 +183,11 @@ public final class NodeAgent implements AutoCloseable {
     private void beat() {
         var failure = new RepeatedFailure("register the node");
         boolean isRegistered = false;
-        Duration pause = Duration.ZERO;
-        while (!wakeups.await(() -> isStopping, pause)) {
+        Duration pause;
+        while (!isStopping) {
+            Set<String> balanced = proxy.balancedServices();
             try {
-                heartbeat.beat();
+                heartbeat.beat(balanced);
                 failure.succeeded();
                 pause = options.lease().dividedBy(BEATS_PER_LEASE);
                 if (!isRegistered) {
@@ -189,6 +198,7 @@ public final class NodeAgent implements AutoCloseable {
                 failure.failed(e);
                 pause = RETRY_PAUSE.dividedBy(2);
             }
+            wakeups.await(() -> isStopping || !proxy.balancedServices().equals(balanced), pause);
         }
         try {
             heartbeat.reportStop();
@@ -223,6 +233,14 @@ public final class NodeAgent implements AutoCloseable {
     /// lock prevents an older list of pods from overwriting a newer one.
     private synchronized void podsChanged() {
         if (policies.isListed() && ownPods.isListed()) {
+            // Only these namespaces may use the network of the machine, so no other can take a port from a Service.
+            List<ObjectNode> privileged = ownPods.current().values().stream()
+                    .filter(pod ->
+                            runtime.isolates() && options.privilegedNamespaces().contains(Metadata.namespace(pod)))
+                    .toList();
+            if (proxy.yieldPortsTo(privileged)) {
+                routesChanged();
+            }
             pods.update(ownPods.current());
         }
     }
@@ -264,13 +282,16 @@ public final class NodeAgent implements AutoCloseable {
 
     private void route() {
         var failure = new RepeatedFailure("serve Services");
+        var balancers = new LoadBalancers(options.loadBalancerPorts(), access.names().teams::mayBeOfTeam);
         while (!isClosed) {
             boolean isComplete = false;
             areRoutesStale.set(false);
             try {
                 var current = services.current().values();
-                boolean hasAllRoutes = proxy.update(current, slices.current().values());
-                access.updateNames(proxy.names(), current);
+                boolean hasAllRoutes = proxy.update(current, slices.current().values(), balancers);
+                // The heartbeat reports new load balancers at once.
+                wakeups.signal();
+                access.updateNames(proxy, current);
                 isComplete = hasAllRoutes;
             } catch (IOException | RuntimeException e) {
                 failure.failed(e);
@@ -295,6 +316,9 @@ public final class NodeAgent implements AutoCloseable {
             ownPods.close();
             ownVolumes.close();
             access.tunnel().close();
+            if (access.dns() instanceof PodDns dns) {
+                dns.close();
+            }
             runtime.shutDown();
             services.close();
             slices.close();

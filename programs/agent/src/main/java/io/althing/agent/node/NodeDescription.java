@@ -29,6 +29,7 @@ record NodeDescription(NodeOptions options, String id, String runtime, int logPo
         ObjectNode capacity = ObjectJson.object()
                 .put("cpu", Integer.toString(Runtime.getRuntime().availableProcessors()))
                 .put("memory", (memoryBytes >> 10) + "Ki")
+                .put("ephemeral-storage", (options.dataDirectory().toFile().getTotalSpace() >> 10) + "Ki")
                 .put("pods", "110");
         options.capacity().forEach(capacity::put);
         return capacity;

@@ -8,14 +8,18 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.agent.node.api.NodeApi;
 import io.althing.agent.node.api.NodeEvent;
+import io.althing.agent.node.api.RepeatedFailure;
 import io.althing.feature.kubernetes.logs.LogCipher;
 import io.althing.feature.kubernetes.object.ApiResource;
+import io.althing.feature.kubernetes.object.ApiStatusException;
 import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.NodeBalancers;
 import io.althing.feature.kubernetes.object.Timestamps;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /// Creates and renews three objects in the cluster: the Node, its Lease, and the Secret with the
@@ -28,6 +32,7 @@ final class NodeHeartbeat {
     private final String name;
     private final byte[] logKey;
     private final Consumer<NodeEvent> events;
+    private final RepeatedFailure balancerFailure = new RepeatedFailure("report the load balancers");
 
     /// The uid of the Node object for which this agent has written its settings and the key that
     /// members use to fetch logs; empty before the first registration.
@@ -41,7 +46,8 @@ final class NodeHeartbeat {
         this.events = events;
     }
 
-    void beat() throws IOException {
+    /// @param balanced the `uid` of each Service for which this node is a load balancer
+    void beat(Set<String> balanced) throws IOException {
         long nowMillis = System.currentTimeMillis();
         ObjectNode node = api.find(NODES, "", name).orElseGet(description::newNode);
         ObjectNode lease = api.find(LEASES, LogCipher.NAMESPACE, name)
@@ -62,7 +68,7 @@ final class NodeHeartbeat {
         if (isNew
                 || !ready.path("status").asText().equals("True")
                 || nowMillis - Timestamps.millis(ready.path("lastHeartbeatTime")) > STATUS_INTERVAL.toMillis()) {
-            api.updateStatus(NODES, description.withStatus(node, true, nowMillis));
+            node = api.updateStatus(NODES, description.withStatus(node, true, nowMillis));
         }
         if (isNew) {
             registeredUid = Metadata.uid(node);
@@ -73,6 +79,15 @@ final class NodeHeartbeat {
                 .put("leaseDurationSeconds", description.options().lease().toSeconds())
                 .put("renewTime", Timestamps.micros(System.currentTimeMillis()));
         saveOwned(LEASES, lease, node);
+        // This comes last and cannot fail the heartbeat, because admission may refuse it.
+        try {
+            if (!NodeBalancers.of(node).equals(balanced)) {
+                api.save(NODES, NodeBalancers.set(node, balanced));
+            }
+            balancerFailure.succeeded();
+        } catch (ApiStatusException e) {
+            balancerFailure.failed(e);
+        }
     }
 
     private static boolean isHeld(JsonNode lease, long nowMillis) {

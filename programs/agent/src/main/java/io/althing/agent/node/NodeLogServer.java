@@ -31,14 +31,24 @@ final class NodeLogServer implements AutoCloseable {
             per = Limit.Per.CLUSTER,
             beyond = "the connection is closed",
             unshared = "teams share the machines of nodes and agents")
-    private static final int CONNECTIONS_MAX = 256;
+    private static final int LOGS_MAX = 256;
 
     @Limit(
-            of = "sessions of exec and port-forward on one node",
+            of = "sessions of exec, port-forward and proxy on one node",
             per = Limit.Per.CLUSTER,
             beyond = "refused",
             unshared = "teams share the machines of nodes and agents")
     private static final int SESSIONS_MAX = 64;
+
+    @Limit(
+            of = "connections from members to the webhooks in the containers of one node",
+            per = Limit.Per.CLUSTER,
+            beyond = "the call fails",
+            unshared = "teams share the machines of nodes and agents")
+    private static final int WEBHOOKS_MAX = 1_024;
+
+    /// Leaves space for connections that have not sent their request yet.
+    private static final int CONNECTIONS_MAX = LOGS_MAX + SESSIONS_MAX + WEBHOOKS_MAX + 256;
 
     private static final long REQUEST_SECONDS = 5;
 
@@ -56,7 +66,9 @@ final class NodeLogServer implements AutoCloseable {
     private final SecureRandom random = new SecureRandom();
     private final byte[] key = new byte[LogCipher.NONCE_BYTES];
     private final Semaphore permits = new Semaphore(CONNECTIONS_MAX);
+    private final Semaphore logPermits = new Semaphore(LOGS_MAX);
     private final Semaphore sessionPermits = new Semaphore(SESSIONS_MAX);
+    private final Semaphore webhookPermits = new Semaphore(WEBHOOKS_MAX);
     private final ServerSocket listener;
 
     NodeLogServer(InetSocketAddress address) throws IOException {
@@ -99,8 +111,12 @@ final class NodeLogServer implements AutoCloseable {
             deadline.complete(request);
             if (SessionRequest.parse(request).orElse(null) instanceof SessionRequest session) {
                 run(session, sessions, cipher, member);
-            } else {
-                respond(LogRequest.parse(request), logs, cipher, in, member.getOutputStream());
+            } else if (logPermits.tryAcquire()) {
+                try {
+                    respond(LogRequest.parse(request), logs, cipher, in, member.getOutputStream());
+                } finally {
+                    logPermits.release();
+                }
             }
         } catch (IOException | InterruptedException _) {
             // The peer is not a member, or the client that wanted the log has disconnected.
@@ -113,10 +129,13 @@ final class NodeLogServer implements AutoCloseable {
     private void run(SessionRequest request, Sessions sessions, LogCipher cipher, Socket member)
             throws IOException, InterruptedException {
         OutputStream out = member.getOutputStream();
-        if (!sessionPermits.tryAcquire()) {
-            out.write(cipher.seal(
-                    ("the node already has " + SESSIONS_MAX + " sessions of exec and port-forward: end some")
-                            .getBytes(StandardCharsets.UTF_8)));
+        boolean isWebhook = request.subprotocol().equals(SessionRequest.WEBHOOK);
+        Semaphore own = isWebhook ? webhookPermits : sessionPermits;
+        if (!own.tryAcquire()) {
+            String limit = isWebhook
+                    ? WEBHOOKS_MAX + " connections to webhooks"
+                    : SESSIONS_MAX + " sessions of exec, port-forward and proxy: end some";
+            out.write(cipher.seal(("the node already has " + limit).getBytes(StandardCharsets.UTF_8)));
             return;
         }
         try {
@@ -127,11 +146,13 @@ final class NodeLogServer implements AutoCloseable {
                 out.write(cipher.seal(String.valueOf(e.getMessage()).getBytes(StandardCharsets.UTF_8)));
                 return;
             }
-            out.write(cipher.seal(new byte[0]));
-            member.setTcpNoDelay(true);
-            session.run(new SessionLink(member.getInputStream(), out, cipher, true), member);
+            try (session) {
+                out.write(cipher.seal(new byte[0]));
+                member.setTcpNoDelay(true);
+                session.run(new SessionLink(member.getInputStream(), out, cipher, true), member);
+            }
         } finally {
-            sessionPermits.release();
+            own.release();
         }
     }
 

@@ -4,6 +4,7 @@ import io.althing.agent.flags.AgentFlags;
 import io.althing.agent.node.oci.OciSettings;
 import io.althing.agent.node.pod.MissingProtections;
 import io.althing.feature.kubernetes.object.Quantity;
+import io.althing.feature.kubernetes.object.ServiceRanges;
 import io.althing.platform.settings.ListenUrl;
 import java.net.InetAddress;
 import java.net.URI;
@@ -14,6 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -38,6 +40,7 @@ public record NodeOptions(
         @Nullable OciSettings containers,
         Set<String> ignoredProtections,
         Set<String> privilegedNamespaces,
+        Set<String> loadBalancerPorts,
         InetAddress address,
         Map<String, String> labels,
         List<MatchResult> taints,
@@ -64,6 +67,9 @@ public record NodeOptions(
               --privileged-namespaces NAME,...
                                      namespaces whose pods may access the machine: privileged containers, host
                                      paths, local volumes, and the plain processes of a team
+              --load-balancer-ports [NAMESPACE:]PORT,...
+                                     ports of --address that Services of the type LoadBalancer may open; without
+                                     a namespace, for all namespaces that belong to no team; default: none
               --ignore-protections NAME,...
                                      run pods although they ask for these protections, which the node cannot
                                      enforce, for example limits,seccompProfile; default: such pods do not start
@@ -74,7 +80,7 @@ public record NodeOptions(
               --taints KEY=VALUE:EFFECT,...
                                      taints of a new Node
               --capacity NAME=AMOUNT,...
-                                     what pods may request; default: cpu and memory of the machine, pods=110
+                                     what pods may request; default: cpu, memory and disk of the machine, pods=110
               --pod-ports FIRST-LAST the ports that are assigned to pods; default: 23000-25999
               --log-port PORT        where members fetch logs; default: any free port
               --lease-seconds N      seconds without a heartbeat after which the node is not ready; default: 40
@@ -122,6 +128,7 @@ public record NodeOptions(
                 containers,
                 Set.copyOf(flags.words("ignore-protections")),
                 Set.copyOf(flags.words("privileged-namespaces")),
+                loadBalancerPorts(flags),
                 address(flags.value("address", "127.0.0.1")),
                 pairs(flags, "labels"),
                 flags.words("taints").stream().map(NodeOptions::taint).toList(),
@@ -157,6 +164,20 @@ public record NodeOptions(
             throw new IllegalArgumentException("the flags for images and registries need --containers");
         }
         return null;
+    }
+
+    private static Set<String> loadBalancerPorts(AgentFlags flags) {
+        Set<String> words = new TreeSet<>();
+        for (String word : flags.words("load-balancer-ports")) {
+            int colon = word.indexOf(':');
+            int port = number("--load-balancer-ports", word.substring(colon + 1), 1, PORT_MAX);
+            if (ServiceRanges.hasNodePort(port)) {
+                throw new IllegalArgumentException(
+                        "--load-balancer-ports has " + port + ", which is reserved for node ports");
+            }
+            words.add(word.substring(0, colon + 1) + port);
+        }
+        return words;
     }
 
     private static int number(String flag, String text, int min, int max) {

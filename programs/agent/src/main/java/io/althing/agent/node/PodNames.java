@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.agent.node.proxy.ServiceNames;
 import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.store.data.Limit;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -63,7 +64,11 @@ final class PodNames {
     synchronized Path add(JsonNode pod, InetAddress address) throws IOException {
         String start = address.equals(nodeAddress)
                 ? "\n" + Files.readString(Path.of("/etc/hosts"), StandardCharsets.ISO_8859_1) + "\n"
-                : "127.0.0.1 localhost\n::1 localhost\n";
+                : "# Kubernetes-managed hosts file.\n127.0.0.1 localhost\n::1 localhost\n";
+        for (JsonNode alias : pod.at("/spec/hostAliases")) {
+            start += alias.path("ip").asText() + "\t" + String.join("\t", ObjectJson.texts(alias.path("hostnames")))
+                    + "\n";
+        }
         Path file =
                 Files.createDirectories(directory.resolve(Metadata.uid(pod))).resolve("hosts");
         var added = new Pod(
@@ -81,8 +86,10 @@ final class PodNames {
         podsByUid.remove(Metadata.uid(pod));
     }
 
-    /// Writes the current names. It must also be called every few seconds, to renew external names.
-    synchronized void update(List<ServiceNames.Entry> names, Collection<ObjectNode> services) throws IOException {
+    /// Writes the current names, and returns them together with the external names. It must also be
+    /// called every few seconds, to renew external names.
+    synchronized List<ServiceNames.Entry> update(List<ServiceNames.Entry> names, Collection<ObjectNode> services)
+            throws IOException {
         List<ServiceNames.Entry> all = new ArrayList<>(names);
         Set<String> targets = new HashSet<>();
         for (ObjectNode service : services) {
@@ -106,6 +113,7 @@ final class PodNames {
         for (Pod each : podsByUid.values()) {
             write(each);
         }
+        return all;
     }
 
     /// Returns the known addresses of a name, and looks it up in the background if they are old.
@@ -132,11 +140,12 @@ final class PodNames {
         var own = new ServiceNames.Entry(pod.namespace, pod.hostname + "." + pod.subdomain, pod.address);
         boolean isProcess = pod.address.equals(nodeAddress);
         boolean isServiceName = false;
-        for (ServiceNames.Entry each : entries) {
+        // A pod with an address of its own finds Services through DNS.
+        for (ServiceNames.Entry each : isProcess ? entries : List.<ServiceNames.Entry>of()) {
             boolean isNear = each.namespace().equals(pod.namespace);
             if (isNear && each.name().equals(own.name())) {
                 // A plain process has its declared ports only at its alias.
-                own = isProcess ? each : own;
+                own = each;
             } else if (!teams.areApart(pod.namespace, each.namespace())) {
                 // The pods of a namespace share these strings.
                 lines.add(each.lineIn(pod.namespace).intern());
@@ -145,7 +154,7 @@ final class PodNames {
         }
         // The first name in the line is the one that `hostname -f` prints.
         String start = pod.subdomain.isEmpty() ? pod.address.getHostAddress() : own.lineIn(pod.namespace);
-        if (!isServiceName || !isProcess) {
+        if (!isServiceName) {
             lines.addFirst(start + " " + pod.hostname);
         } else if (!pod.subdomain.isEmpty()) {
             lines.addFirst(start);

@@ -75,6 +75,9 @@ public final class LauncherCommands {
         arguments
                 .option("--privileged-namespaces", "names of namespaces such as default,shop")
                 .ifPresent(names -> words.addAll(List.of("--privileged-namespaces", names)));
+        arguments
+                .option("--load-balancer-ports", "ports such as 80,443,shop:8000")
+                .ifPresent(ports -> words.addAll(List.of("--load-balancer-ports", ports)));
         return words;
     }
 

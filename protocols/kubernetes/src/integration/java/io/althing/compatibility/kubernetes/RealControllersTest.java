@@ -71,11 +71,12 @@ class RealControllersTest {
         }
     }
 
-    /// The setup that the docs recommend for the controllers that Althing lacks.
+    /// The setup that the docs recommend for controllers that Althing lacks, or that a user wants to replace.
     @Test
     void chosenControllersAndTheSchedulerRunBesideOurs() {
         Stream.of("kubectl", "kube-scheduler", "kube-controller-manager").forEach(ForeignPrograms::find);
-        try (var cluster = new KubernetesCluster(1, "--kubernetes-controllers=all,-scheduler,-node-lifecycle")) {
+        try (var cluster = new KubernetesCluster(
+                1, "--kubernetes-controllers=all,-scheduler,-node-lifecycle,-replicationcontroller,-disruption")) {
             Kubectl kubectl = cluster.kubectl();
             kubectl.input(NODE + OTHER_KINDS).ok("create -f -");
             String flags = "--secure-port=0 --kubeconfig=" + cluster.kubeconfig();

@@ -61,8 +61,7 @@ class TeamNamespaceTest {
                 .allMatch(each -> each.contains("\"allowed\":false"));
     }
 
-    @Test
-    void onlyAUserWithClusterWideRightsWeakensTheLabels() {
+    private void enableAuthentication() {
         List.of(
                         "team add shop",
                         "user add sam:secret",
@@ -71,6 +70,30 @@ class TeamNamespaceTest {
                         "user grant-role root root",
                         "auth enable")
                 .forEach(each -> cluster.ctl(each).ok());
+    }
+
+    @Test
+    void aTeamCannotEscapeItsQuota() {
+        enableAuthentication();
+        String quota = "{'metadata':{'name':'a'},'spec':{'hard':{'secrets':'0'}}}";
+        assertThat(send("root", "POST", SHOP + "/resourcequotas", JSON, quota)).startsWith("201");
+
+        String orphan = "{'metadata':{'ownerReferences':[{'apiVersion':'v1','kind':'Node','name':'a','uid':'a'}]}}";
+        assertThat(List.of(
+                        send("sam", "DELETE", SHOP + "/resourcequotas/a", JSON, ""),
+                        send("sam", "DELETE", SHOP + "/resourcequotas", JSON, ""),
+                        send("sam", "PATCH", SHOP + "/resourcequotas/a", MERGE, "{'spec':{'hard':null}}"),
+                        send("sam", "PATCH", SHOP + "/resourcequotas/a/status", MERGE, "{'status':{'used':null}}"),
+                        send("sam", "DELETE", SHOP, JSON, ""),
+                        send("sam", "PATCH", SHOP, MERGE, orphan),
+                        send("sam", "POST", "/api/v1/namespaces", JSON, "{'metadata':{'name':'shop-2'}}"),
+                        send("sam", "POST", SHOP + "/secrets", JSON, "{'metadata':{'name':'a'}}")))
+                .allSatisfy(each -> assertThat(each).startsWith("403"));
+    }
+
+    @Test
+    void onlyAUserWithClusterWideRightsWeakensTheLabels() {
+        enableAuthentication();
         checkThatAReviewConfirmsNoUserOutsideTheTeam();
         assertThat(label("root", "", "'~enforce':'baseline','~enforce-version':'v1.30','~audit':'restricted'"))
                 .startsWith("200");

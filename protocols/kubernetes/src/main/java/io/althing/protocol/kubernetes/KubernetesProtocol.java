@@ -27,6 +27,7 @@ import io.althing.protocol.kubernetes.identity.RequestUsers;
 import io.althing.protocol.kubernetes.identity.Reviews;
 import io.althing.protocol.kubernetes.identity.SignedTokens;
 import io.althing.protocol.kubernetes.logs.PodLogs;
+import io.althing.protocol.kubernetes.logs.PodProxy;
 import io.althing.protocol.kubernetes.logs.PodSessions;
 import io.althing.protocol.kubernetes.objects.CollectionReads;
 import io.althing.protocol.kubernetes.objects.ResourceRoutes;
@@ -75,6 +76,7 @@ final class KubernetesProtocol implements Protocol {
 
         handlers.add(new PodLogs(context, authorization).handler());
         handlers.addAll(new PodSessions(context, authorization).handlers());
+        handlers.addAll(new PodProxy(context, authorization).handlers());
         var discovery = new DiscoveryRoutes(
                 member, Addresses.of(context).port("kubernetes"), apis, handlers, LockObjects.KINDS, parsing);
         var resources = new ResourceRoutes(context, users, bodies, reads, handlers);

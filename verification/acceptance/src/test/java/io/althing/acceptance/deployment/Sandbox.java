@@ -17,11 +17,12 @@ import java.util.Locale;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
-/// A real container engine or Kubernetes, in namespaces of its own, so that it changes nothing on
-/// the machine. The scripts are in `src/test/sandbox`. The JVM of the test cannot connect to
-/// anything inside, so clients run as commands. The sandbox ends with this JVM at the latest.
+/// A real container engine, Kubernetes, or Althing with a node for containers. It runs in namespaces
+/// of its own, so that it changes nothing on the machine. The scripts are in `src/test/sandbox`. The
+/// JVM of the test cannot connect to anything inside, so clients run as commands. The sandbox ends
+/// with this JVM at the latest.
 public final class Sandbox implements AutoCloseable {
-    private static final Path SCRIPTS = Path.of("src/test/sandbox").toAbsolutePath();
+    static final Path SCRIPTS = Path.of("src/test/sandbox").toAbsolutePath();
     private static final Duration LIMIT = Duration.ofMinutes(10);
 
     /// The group of the processes that [#onHost] starts.
@@ -29,6 +30,7 @@ public final class Sandbox implements AutoCloseable {
 
     /// What runs in a sandbox. Docker's client and Compose work with both Docker and Podman.
     public enum Engine {
+        ALTHING("skopeo umoci slirp4netns kubectl"),
         DOCKER("dockerd docker docker-compose"),
         PODMAN("podman docker docker-compose"),
         KUBERNETES("etcd kube-apiserver kubelet kube-proxy kubectl helm containerd conntrack dnsmasq umoci jq openssl");
@@ -52,14 +54,16 @@ public final class Sandbox implements AutoCloseable {
     /// Starts an engine, or skips the test if this machine cannot run it.
     ///
     /// @param parent the folder below which the sandbox keeps its images, volumes and logs
-    public static Sandbox start(Path parent, Engine engine) throws IOException {
+    /// @param arguments for the script that starts the engine
+    public static Sandbox start(Path parent, Engine engine, String... arguments) throws IOException {
         assumeTrue("root".equals(System.getProperty("user.name")), "a sandbox needs root");
         Stream.concat(Stream.of("tini", "runc", "iptables"), engine.programs.stream())
                 .forEach(ForeignPrograms::find);
         var sandbox = new Sandbox(Files.createDirectory(parent.resolve("sandbox")));
         try {
             sandbox.keeper.awaitOutput("The sandbox is ready.");
-            sandbox.run(SCRIPTS + "/start-" + engine.name().toLowerCase(Locale.ROOT));
+            sandbox.run(
+                    SCRIPTS + "/start-" + engine.name().toLowerCase(Locale.ROOT) + " " + String.join(" ", arguments));
         } catch (IOException e) {
             sandbox.close();
             throw e;

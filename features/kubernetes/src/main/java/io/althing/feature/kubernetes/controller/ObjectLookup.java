@@ -115,7 +115,8 @@ public interface ObjectLookup {
     default Stream<ObjectNode> maySelect(ApiResource type, JsonNode object) {
         String namespace = Metadata.namespace(object);
         JsonNode labels = object.at("/metadata/labels");
-        if (labels.size() > ObjectTags.LABELS_MAX) {
+        // ReplicationControllers are stored without a tag for their selector.
+        if (labels.size() > ObjectTags.LABELS_MAX || type.equals(ApiResource.REPLICATION_CONTROLLERS)) {
             return load(keys(type, namespace));
         }
         Stream<String> tags = labels.properties().stream()

@@ -51,7 +51,11 @@ public final class WritePlan {
     }
 
     public WritePlan update(ApiResource type, ObjectNode object) {
-        return add(new Update(type, counted(object), ""));
+        return update(type, object, "");
+    }
+
+    public WritePlan update(ApiResource type, ObjectNode object, String subresource) {
+        return add(new Update(type, counted(object), subresource));
     }
 
     /// Adds a step that writes a status, unless the object already has that status.

@@ -24,6 +24,21 @@ public record SessionRequest(
     /// the other subprotocols, the first byte of each message is the number of a channel.
     public static final String TUNNEL = "SPDY/3.1+portforward.k8s.io";
 
+    /// With this subprotocol, the agent connects to the only port. Once the agent has accepted the
+    /// request, the connection carries the bytes of that port unchanged, and not encrypted.
+    public static final String PROXY = "proxy";
+
+    /// Works like [#PROXY], but has its own limit, so that users cannot keep members from webhooks.
+    public static final String WEBHOOK = "webhook";
+
+    /// The first version of the subprotocol for commands, which reports no exit code.
+    public static final String FIRST_CHANNELS = "channel.k8s.io";
+
+    /// @param subprotocol [#PROXY] or [#WEBHOOK]
+    public static SessionRequest toPort(String podUid, String subprotocol, int containerPort) {
+        return new SessionRequest(podUid, "", subprotocol, List.of(), List.of(), List.of(containerPort));
+    }
+
     /// Parses the first frame of a connection. The result is empty if the frame is a [LogRequest].
     public static Optional<SessionRequest> parse(byte[] bytes) {
         JsonNode json = ObjectJson.parse(bytes);

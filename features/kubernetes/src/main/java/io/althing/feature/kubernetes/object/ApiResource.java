@@ -18,6 +18,12 @@ public record ApiResource(String group, String version, String plural, String ki
     public static final ApiResource EVENTS = new ApiResource("", "v1", "events", "Event", true);
     public static final ApiResource DEPLOYMENTS = new ApiResource("apps", "v1", "deployments", "Deployment", true);
     public static final ApiResource REPLICA_SETS = new ApiResource("apps", "v1", "replicasets", "ReplicaSet", true);
+    public static final ApiResource REPLICATION_CONTROLLERS =
+            new ApiResource("", "v1", "replicationcontrollers", "ReplicationController", true);
+    public static final ApiResource RESOURCE_QUOTAS =
+            new ApiResource("", "v1", "resourcequotas", "ResourceQuota", true);
+    public static final ApiResource DISRUPTION_BUDGETS =
+            new ApiResource("policy", "v1", "poddisruptionbudgets", "PodDisruptionBudget", true);
     public static final ApiResource STATEFUL_SETS = new ApiResource("apps", "v1", "statefulsets", "StatefulSet", true);
     public static final ApiResource DAEMON_SETS = new ApiResource("apps", "v1", "daemonsets", "DaemonSet", true);
     public static final ApiResource CONTROLLER_REVISIONS =

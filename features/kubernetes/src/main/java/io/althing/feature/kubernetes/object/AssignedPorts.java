@@ -37,6 +37,15 @@ public final class AssignedPorts {
         return of(pod).getOrDefault(containerPort, containerPort);
     }
 
+    /// Returns the `containerPort` for a port that clients connect to.
+    public static int declared(JsonNode pod, int actualPort) {
+        return of(pod).entrySet().stream()
+                .filter(each -> each.getValue() == actualPort)
+                .map(Map.Entry::getKey)
+                .findFirst()
+                .orElse(actualPort);
+    }
+
     /// Formats a mapping of ports as the message of the condition.
     public static String message(Map<Integer, Integer> ports) {
         return ports.entrySet().stream()

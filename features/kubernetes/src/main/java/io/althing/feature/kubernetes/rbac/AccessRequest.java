@@ -28,8 +28,9 @@ public record AccessRequest(
         return subresource.isEmpty() ? plural : plural + "/" + subresource;
     }
 
+    /// A request through `proxy` never counts as a read, because it can do whatever the pod does for it.
     boolean isRead() {
-        return verb.equals("get") || verb.equals("list") || verb.equals("watch");
+        return (verb.equals("get") || verb.equals("list") || verb.equals("watch")) && !subresource.equals("proxy");
     }
 
     /// Returns the 403 error for a user who may not perform this action.

@@ -77,6 +77,7 @@ public final class DefaultRoles {
     private static List<JsonNode> editing() {
         return List.of(
                 rule(READ, "", "secrets"),
+                rule(READ + " " + WRITE, "", "pods/proxy services/proxy"),
                 rule("impersonate", "", "serviceaccounts"),
                 rule("create", "", "pods/eviction pods/exec pods/portforward serviceaccounts/token"),
                 rule(

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.controller.Owners;
 import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.PodResources;
 import io.althing.feature.kubernetes.state.ObjectLinks;
 import io.althing.platform.program.Steps;
 import java.util.HashMap;
@@ -51,7 +52,7 @@ final class NodeLoad {
         allocatable.clear();
         current.at("/status/allocatable")
                 .properties()
-                .forEach(each -> allocatable.put(each.getKey(), PodDemand.amount(each.getKey(), each.getValue())));
+                .forEach(each -> allocatable.put(each.getKey(), PodResources.amount(each.getKey(), each.getValue())));
     }
 
     void discardSums() {

@@ -4,10 +4,9 @@ import static io.althing.feature.kubernetes.object.ObjectJson.stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.althing.feature.kubernetes.object.Quantity;
+import io.althing.feature.kubernetes.object.PodResources;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// The scheduling requirements of a pod, parsed once.
@@ -24,10 +23,6 @@ record PodDemand(
         List<PodTerm> affinity,
         List<PodTerm> antiAffinity,
         List<PodTerm> preferred) {
-    /// The cap for one request. It is larger than any node, and small enough that adding it to a
-    /// node's sum cannot overflow.
-    private static final long REQUEST_MAX = 1L << 48;
-
     /// A port that the pod needs on its node.
     ///
     /// @param address the IP address; empty for all addresses
@@ -46,7 +41,7 @@ record PodDemand(
                 .toList();
         return new PodDemand(
                 pod,
-                requests(pod.path("spec")),
+                PodResources.requests(pod.path("spec")),
                 ports(pod.path("spec")),
                 PodTerm.required(pod, near),
                 PodTerm.required(pod, apart),
@@ -70,43 +65,10 @@ record PodDemand(
                         term.namespaceSelector() != null || term.namespaces().contains(namespace));
     }
 
-    static long amount(String resource, JsonNode quantity) {
-        return resource.equals("cpu") ? Quantity.millis(quantity) : Quantity.units(quantity);
-    }
-
-    /// Returns the peak requests of a pod. An init container runs together only with the sidecars
-    /// that were started before it.
-    private static Map<String, Long> requests(JsonNode spec) {
-        Map<String, Long> running = new TreeMap<>();
-        Map<String, Long> peak = new TreeMap<>();
-        for (JsonNode container : spec.path("initContainers")) {
-            Map<String, Long> own = add(new TreeMap<>(), container.at("/resources/requests"));
-            own.forEach(
-                    (resource, amount) -> peak.merge(resource, amount + running.getOrDefault(resource, 0L), Math::max));
-            if (isSidecar(container)) {
-                add(running, container.at("/resources/requests"));
-            }
-        }
-        spec.path("containers").forEach(each -> add(running, each.at("/resources/requests")));
-        running.forEach((resource, amount) -> peak.merge(resource, amount, Math::max));
-        add(peak, spec.path("overhead")).values().removeIf(amount -> amount == 0);
-        return peak;
-    }
-
-    private static Map<String, Long> add(Map<String, Long> sums, JsonNode quantities) {
-        for (Map.Entry<String, JsonNode> each : quantities.properties()) {
-            sums.merge(
-                    each.getKey(),
-                    Math.clamp(amount(each.getKey(), each.getValue()), 0, REQUEST_MAX),
-                    (a, b) -> Math.min(a + b, REQUEST_MAX));
-        }
-        return sums;
-    }
-
     private static List<HostPort> ports(JsonNode spec) {
         return Stream.concat(
                         stream(spec.path("containers")),
-                        stream(spec.path("initContainers")).filter(PodDemand::isSidecar))
+                        stream(spec.path("initContainers")).filter(PodResources::isSidecar))
                 .flatMap(each -> stream(each.path("ports")))
                 .filter(each -> each.path("hostPort").asLong() > 0)
                 .map(each -> new HostPort(
@@ -116,9 +78,5 @@ record PodDemand(
                                 : each.path("hostIP").asText(),
                         each.path("hostPort").asLong()))
                 .toList();
-    }
-
-    private static boolean isSidecar(JsonNode container) {
-        return container.path("restartPolicy").asText().equals("Always");
     }
 }

@@ -2,6 +2,8 @@ package io.althing.feature.kubernetes.webhook;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.althing.api.mapping.StageFailures;
+import io.althing.feature.kubernetes.logs.SessionRequest;
 import io.althing.node.transport.Channels;
 import io.althing.platform.OutboundConnections;
 import io.althing.platform.OutboundThreads;
@@ -47,8 +49,8 @@ import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/// Calls webhooks over HTTPS, and only in the networks that the operator allows. Connections stay
-/// open for the next call.
+/// Calls webhooks over HTTPS, and only in the networks that the operator allows, or in containers on
+/// the nodes of this cluster. Connections stay open for the next call.
 public final class HttpsTransport implements WebhookTransport {
     public static final ProtocolSetting<TargetNetworks> NETWORKS = new ProtocolSetting<>(
             "webhook-networks",
@@ -123,7 +125,9 @@ public final class HttpsTransport implements WebhookTransport {
                 if (!response.isDone()) {
                     connect(
                             new Link(target),
-                            allowedAddress(target.host()),
+                            target.container() instanceof Container container
+                                    ? container.agent().address()
+                                    : new InetSocketAddress(allowedAddress(target.host()), target.port()),
                             trusting(target.caBundle()),
                             request,
                             response);
@@ -159,31 +163,39 @@ public final class HttpsTransport implements WebhookTransport {
     }
 
     private void connect(
-            Link link, InetAddress address, SslContext tls, Post request, CompletableFuture<byte[]> response) {
-        var peer = new InetSocketAddress(address, link.target.port());
+            Link link, InetSocketAddress peer, SslContext tls, Post request, CompletableFuture<byte[]> response) {
+        AgentHandshake toAgent = link.target.container() instanceof Container container
+                ? new AgentHandshake(
+                        container.agent(),
+                        SessionRequest.toPort(container.podUid(), SessionRequest.WEBHOOK, link.target.port()))
+                : null;
         ChannelFuture connecting = OutboundConnections.connect(threads.eventLoop(), peer, CONNECT_TIMEOUT, channel -> {
-            link.channel = channel;
-            var handshake = tls.newHandler(channel.alloc(), link.target.serverName(), link.target.port());
-            handshake.setHandshakeTimeoutMillis(0);
-            channel.pipeline()
-                    .addLast(
-                            handshake,
-                            new IdleStateHandler(0, 0, IDLE_SECONDS),
-                            OutboundConnections.httpCodec(),
-                            new HttpObjectAggregator(RESPONSE_BYTES_MAX),
-                            link);
+            if (toAgent != null) {
+                channel.pipeline().addLast(toAgent);
+            }
         });
-        Background.logFailure(response.whenComplete((_, _) -> connecting.cancel(true)));
+        Background.logFailure(response.whenComplete((_, failure) -> {
+            if (failure != null) {
+                Channels.close(connecting.channel());
+            }
+        }));
         connecting.addListener(_ -> {
-            if (connecting.isSuccess()) {
-                link.send(request, response, null);
-            } else {
+            if (!connecting.isSuccess()) {
                 String cause = connecting.cause() instanceof ConnectException
                         ? "connection refused"
                         : String.valueOf(connecting.cause().getMessage());
-                response.completeExceptionally(new IOException(
-                        "dial tcp " + NetUtil.toSocketAddressString(address.getHostAddress(), link.target.port())
-                                + ": connect: " + cause));
+                response.completeExceptionally(new IOException("dial tcp "
+                        + NetUtil.toSocketAddressString(peer.getAddress().getHostAddress(), peer.getPort())
+                        + ": connect: " + cause));
+            } else if (toAgent == null) {
+                link.start(connecting.channel(), tls, request, response);
+            } else {
+                var _ = toAgent.opened
+                        .thenRun(() -> link.start(connecting.channel(), tls, request, response))
+                        .exceptionally(failure -> {
+                            response.completeExceptionally(StageFailures.cause(failure));
+                            return null;
+                        });
             }
         });
     }
@@ -197,6 +209,21 @@ public final class HttpsTransport implements WebhookTransport {
 
         Link(Target target) {
             this.target = target;
+        }
+
+        void start(Channel open, SslContext tls, Post request, CompletableFuture<byte[]> first) {
+            channel = open;
+            response = first;
+            var handshake = tls.newHandler(open.alloc(), target.serverName(), target.port());
+            handshake.setHandshakeTimeoutMillis(0);
+            open.pipeline()
+                    .addLast(
+                            handshake,
+                            new IdleStateHandler(0, 0, IDLE_SECONDS),
+                            OutboundConnections.httpCodec(),
+                            new HttpObjectAggregator(RESPONSE_BYTES_MAX),
+                            this);
+            send(request, first, null);
         }
 
         void send(Post request, CompletableFuture<byte[]> next, @Nullable Runnable ifClosed) {

@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.api.mapping.StageFailures;
 import io.althing.feature.kubernetes.api.LocalObjects;
+import io.althing.feature.kubernetes.logs.AgentAddress;
+import io.althing.feature.kubernetes.logs.ServiceBackend;
 import io.althing.feature.kubernetes.object.ApiResource;
 import io.althing.feature.kubernetes.object.ApiStatusException;
 import io.althing.feature.kubernetes.object.Metadata;
@@ -13,7 +15,6 @@ import io.althing.feature.kubernetes.object.ObjectJson;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -22,15 +23,13 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /// Sends review requests to the webhook that a `clientConfig` describes. Thread-safe.
 public final class WebhookClient {
     private static final int HTTPS_PORT = 443;
 
     private final WebhookTransport transport;
-    /// Calls rotate among about this many endpoints of a Service.
-    private static final int TARGETS_MAX = 1_000;
-
     private final LocalObjects objects;
     private final AtomicInteger turn = new AtomicInteger();
 
@@ -129,37 +128,33 @@ public final class WebhookClient {
         }
         String namespace = config.at("/service/namespace").asText();
         String name = config.at("/service/name").asText();
-        JsonNode spec = objects.find(ApiResource.SERVICES, namespace, name)
-                .orElseThrow(() -> failed("service \"" + name + "\" not found"))
-                .path("spec");
-        if (spec.path("type").asText().equals("ExternalName")) {
-            return new WebhookTransport.Target(spec.path("externalName").asText(), port, host, caBundle);
+        JsonNode service = objects.find(ApiResource.SERVICES, namespace, name)
+                .orElseThrow(() -> failed("service \"" + name + "\" not found"));
+        if (service.at("/spec/type").asText().equals("ExternalName")) {
+            return new WebhookTransport.Target(service.at("/spec/externalName").asText(), port, host, caBundle);
         }
-        String portName = ObjectJson.stream(spec.path("ports"))
+        JsonNode servicePort = ObjectJson.stream(service.at("/spec/ports"))
                 .filter(each -> each.path("port").asInt() == port)
                 .findFirst()
-                .orElseThrow(() -> failed("no service port " + port + " found for service \"" + name + "\""))
-                .path("name")
-                .asText("");
-        List<WebhookTransport.Target> ready = new ArrayList<>();
-        for (var slices = objects.scan(ApiResource.ENDPOINT_SLICES, namespace).iterator();
-                slices.hasNext() && ready.size() < TARGETS_MAX; ) {
-            ObjectNode slice = slices.next();
-            if (name.equals(Metadata.labels(slice).get("kubernetes.io/service-name"))) {
-                ObjectJson.stream(slice.path("ports"))
-                        .filter(each -> each.path("name").asText("").equals(portName))
-                        .forEach(actual -> ObjectJson.stream(slice.path("endpoints"))
-                                .filter(each -> each.at("/conditions/ready").asBoolean(true))
-                                .forEach(each -> ready.add(new WebhookTransport.Target(
-                                        each.at("/addresses/0").asText(),
-                                        actual.path("port").asInt(),
-                                        host,
-                                        caBundle))));
-            }
-        }
+                .orElseThrow(() -> failed("no service port " + port + " found for service \"" + name + "\""));
+        List<ServiceBackend> ready = ServiceBackend.of(objects, service, servicePort);
         if (ready.isEmpty()) {
             throw failed("no endpoints available for service \"" + name + "\"");
         }
-        return ready.get(Math.floorMod(turn.getAndIncrement(), ready.size()));
+        ServiceBackend backend = ready.get(Math.floorMod(turn.getAndIncrement(), ready.size()));
+        return new WebhookTransport.Target(backend.address(), backend.port(), host, caBundle, containerAt(backend));
+    }
+
+    private WebhookTransport.@Nullable Container containerAt(ServiceBackend backend) {
+        try {
+            return backend.pod(objects).orElse(null) instanceof ObjectNode pod
+                            && !pod.at("/status/podIP").equals(pod.at("/status/hostIP"))
+                    ? new WebhookTransport.Container(
+                            AgentAddress.of(objects, pod.at("/spec/nodeName").asText()), Metadata.uid(pod))
+                    : null;
+        } catch (IOException _) {
+            // The pods of other nodes, such as a kubelet, are reached at their own addresses.
+            return null;
+        }
     }
 }

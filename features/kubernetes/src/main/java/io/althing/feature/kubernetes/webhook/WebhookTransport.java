@@ -1,8 +1,10 @@
 package io.althing.feature.kubernetes.webhook;
 
+import io.althing.feature.kubernetes.logs.AgentAddress;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /// Sends HTTP requests to webhooks. Implementations must be thread-safe.
 public interface WebhookTransport {
@@ -15,7 +17,20 @@ public interface WebhookTransport {
     /// @param serverName the name that the server's certificate must have
     /// @param caBundle the trusted certificates, as PEM in Base64; empty to trust the JDK's
     ///     defaults
-    record Target(String host, int port, String serverName, String caBundle) {}
+    /// @param container null unless the server is a container that only its node can reach
+    record Target(
+            String host,
+            int port,
+            String serverName,
+            String caBundle,
+            @Nullable Container container) {
+        public Target(String host, int port, String serverName, String caBundle) {
+            this(host, port, serverName, caBundle, null);
+        }
+    }
+
+    /// A pod with an address of its own, and the agent that runs it.
+    record Container(AgentAddress agent, String podUid) {}
 
     /// A POST request with a JSON body.
     ///

@@ -177,7 +177,7 @@ class FrameTest {
         assertThat(settings.runs("scheduler")).isFalse();
         assertThat(ControllerSettings.parse("none")).isEmpty();
         assertThatThrownBy(() -> ControllerSettings.parse("jobs"))
-                .hasMessageContaining("job, namespace")
+                .hasMessageContaining("job, load-balancer, namespace")
                 .hasMessageEndingWith("not \"jobs\"");
     }
 

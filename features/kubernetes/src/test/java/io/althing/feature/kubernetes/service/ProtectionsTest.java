@@ -97,7 +97,6 @@ class ProtectionsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-            ResourceQuota | {'spec':{'hard':{'pods':'1'}}}
             FlowSchema | {'spec':{'priorityLevelConfiguration':{'name':'a'}}}
             ServiceAccount | {'metadata':{'annotations':{'kubernetes.io/enforce-mountable-secrets':'true'}}}
             """)

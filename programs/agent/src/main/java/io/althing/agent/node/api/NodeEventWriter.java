@@ -51,7 +51,12 @@ public final class NodeEventWriter implements Consumer<NodeEvent>, AutoCloseable
                 write(waiting.take(), System.currentTimeMillis());
                 failure.succeeded();
             } catch (IOException | ApiStatusException e) {
-                failure.failed(e);
+                // The pods of a namespace stop while it is being deleted, and it then accepts no new Events.
+                if (!(e instanceof ApiStatusException refusal
+                        && (refusal.code() == 404
+                                || String.valueOf(refusal.getMessage()).endsWith("is being terminated")))) {
+                    failure.failed(e);
+                }
             } catch (InterruptedException _) {
                 return;
             }

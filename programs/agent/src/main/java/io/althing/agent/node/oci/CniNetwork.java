@@ -2,10 +2,11 @@ package io.althing.agent.node.oci;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.agent.node.runtime.NetworkRules;
-import io.althing.agent.node.runtime.PodFiles;
 import io.althing.agent.node.runtime.PodNetwork;
+import io.althing.agent.node.runtime.ResolverFile;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import java.io.IOException;
+import java.net.DatagramSocket;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -24,6 +25,9 @@ import java.util.stream.Stream;
 /// leaves through `slirp4netns`, so no pod reaches the loopback ports of the machine.
 final class CniNetwork implements PodNetwork {
     static final String PLUGINS = "/opt/cni/bin:/usr/lib/cni:/usr/libexec/cni";
+
+    /// At this address, `slirp4netns` forwards queries to the resolver of the machine.
+    static final ResolverFile OUTSIDE = new ResolverFile(List.of("10.88.255.3"), List.of(), List.of());
 
     /// Configures a pod. Only the addresses below those of Services stay local to it.
     static final String POD_SETUP = """
@@ -46,7 +50,6 @@ final class CniNetwork implements PodNetwork {
     private final HostPrograms programs;
     private final LinuxNamespaces router;
     private final Path configuration;
-    private final Path resolver;
     private volatile Process uplink;
     private volatile NetworkRules rules = NetworkRules.NONE;
 
@@ -68,9 +71,8 @@ final class CniNetwork implements PodNetwork {
         addresses.put("subnet", "10.88.0.0/17").put("dataDir", directory.toString());
         addresses.putArray("routes").addObject().put("dst", "0.0.0.0/0");
         this.configuration = Files.write(directory.resolve("cni.json"), ObjectJson.bytes(network));
-        this.resolver = Files.writeString(directory.resolve("resolv.conf"), "nameserver 10.88.255.3\n");
-        PodFiles.setMode(resolver, "rw-r--r--");
-        this.router = new LinuxNamespaces(programs, ROUTER_SETUP);
+        this.router = new LinuxNamespaces(
+                programs, ROUTER_SETUP + "ip address add " + NAME_SERVER.getHostAddress() + "/32 dev lo");
         try {
             this.uplink = startUplink();
         } catch (IOException e) {
@@ -97,11 +99,6 @@ final class CniNetwork implements PodNetwork {
         if (!uplink.isAlive()) {
             uplink = startUplink();
         }
-    }
-
-    /// Returns the file that pods see as `/etc/resolv.conf`. It leads to the machine's resolver.
-    Path resolver() {
-        return resolver;
     }
 
     InetAddress attach(String podUid, LinuxNamespaces pod) throws IOException {
@@ -191,6 +188,11 @@ final class CniNetwork implements PodNetwork {
     @Override
     public ServerSocket newServerSocket() throws IOException {
         return router.newServerSocket();
+    }
+
+    @Override
+    public DatagramSocket newDatagramSocket() throws IOException {
+        return router.newDatagramSocket();
     }
 
     void close() {

@@ -5,8 +5,10 @@ import java.io.IOException;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.ValueLayout;
+import java.net.DatagramSocket;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.channels.DatagramChannel;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
@@ -86,6 +88,10 @@ final class LinuxNamespaces {
 
     ServerSocket newServerSocket() throws IOException {
         return call(() -> ServerSocketChannel.open()).socket();
+    }
+
+    DatagramSocket newDatagramSocket() throws IOException {
+        return call(() -> DatagramChannel.open()).socket();
     }
 
     /// @param kind `net`, `mnt` or `ipc`

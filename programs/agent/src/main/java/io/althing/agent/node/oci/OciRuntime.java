@@ -10,6 +10,7 @@ import io.althing.agent.node.runtime.PodFiles;
 import io.althing.agent.node.runtime.PodNetwork;
 import io.althing.agent.node.runtime.PodSandbox;
 import io.althing.agent.node.runtime.PrivateView;
+import io.althing.agent.node.runtime.ResolverFile;
 import io.althing.agent.node.runtime.RunningContainer;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectJson;
@@ -181,6 +182,7 @@ public final class OciRuntime implements ContainerRuntime {
         private final JsonNode pod;
         private final LinuxNamespaces namespaces;
         private final Map<String, ImageStore.Unpacked> imagesByContainer = new ConcurrentHashMap<>();
+        private final Set<Path> inMemory = ConcurrentHashMap.newKeySet();
         private volatile @Nullable InetAddress address;
 
         Sandbox(Machine host, JsonNode pod) throws IOException {
@@ -202,6 +204,20 @@ public final class OciRuntime implements ContainerRuntime {
         }
 
         @Override
+        public void keepInMemory(Path volume, long sizeBytes) throws IOException {
+            if (!inMemory.contains(volume)) {
+                String options = "nosuid,nodev,mode=%o,gid=%s,size=%s"
+                        .formatted(
+                                (Integer) Files.getAttribute(volume, "unix:mode") & 07777,
+                                Files.getAttribute(volume, "unix:gid"),
+                                sizeBytes > 0 ? sizeBytes : "50%");
+                // The mount exists only in the namespace of the pod, and so ends with the pod or with the agent.
+                programs.run(namespaces.enter("mount", "-n", "-t", "tmpfs", "-o", options, "tmpfs", volume.toString()));
+                inMemory.add(volume);
+            }
+        }
+
+        @Override
         public String pull(ImageRequest request) throws ContainerException {
             ImageStore.Unpacked image = host.images.pull(pod, request);
             imagesByContainer.put(request.container().path("name").asText(), image);
@@ -218,9 +234,14 @@ public final class OciRuntime implements ContainerRuntime {
                 configuration.setProgram(image);
                 configuration.setRights(host.rights, pod.path("spec"));
                 configuration.setLimits();
+                configuration.setKernelParameters(pod.path("spec"));
                 configuration.setNamespaces(namespaces, pod.path("spec"), view.hostname());
                 var container = new RuncContainer(programs, "althing-" + UUID.randomUUID());
-                container.start(namespaces, image, configuration, mountsOf(spec, view), output);
+                Map<Path, ContainerSpec.Mount> mounts = mountsOf(spec, view);
+                String messagePath =
+                        spec.container().path("terminationMessagePath").asText("/dev/termination-log");
+                mounts.putIfAbsent(Path.of("/", messagePath).normalize(), whole(container.messageFile(), false));
+                container.start(namespaces, image, configuration, mounts, output);
                 return container;
             } catch (IOException | IllegalArgumentException e) {
                 throw new ContainerException(ContainerException.START_ERROR, String.valueOf(e.getMessage()));
@@ -228,20 +249,29 @@ public final class OciRuntime implements ContainerRuntime {
         }
 
         private Map<Path, ContainerSpec.Mount> mountsOf(ContainerSpec spec, PrivateView view) throws IOException {
-            Path hostname = Files.writeString(
-                    Files.createDirectories(view.scratch()).resolve("hostname"), view.hostname() + "\n");
-            PodFiles.setMode(hostname, "rw-r--r--");
-            Path resolver = Path.of("/etc/resolv.conf");
+            ResolverFile outside = address == null ? ResolverFile.ofMachine() : CniNetwork.OUTSIDE;
             Map<Path, ContainerSpec.Mount> mounts = new TreeMap<>();
             mounts.put(Path.of("/dev/shm"), whole(programs.directory().resolve("shm"), false));
-            mounts.put(Path.of("/etc/hostname"), whole(hostname, true));
+            mounts.put(Path.of("/etc/hostname"), written(view, "hostname", view.hostname() + "\n"));
             mounts.put(Path.of("/etc/hosts"), whole(view.hosts(), true));
-            mounts.put(resolver, whole(address == null ? resolver : host.network.resolver(), true));
+            mounts.put(
+                    Path.of("/etc/resolv.conf"),
+                    written(
+                            view,
+                            "resolv.conf",
+                            ResolverFile.ofPod(pod, outside).text()));
             if (view.account() instanceof Path account) {
                 mounts.put(Path.of(PrivateView.ACCOUNT_PATH), whole(account, true));
             }
             spec.mounts().forEach((path, mount) -> mounts.put(Path.of("/", path).normalize(), mount));
             return mounts;
+        }
+
+        private static ContainerSpec.Mount written(PrivateView view, String name, String text) throws IOException {
+            Path file =
+                    Files.writeString(Files.createDirectories(view.scratch()).resolve(name), text);
+            PodFiles.setMode(file, "rw-r--r--");
+            return whole(file, true);
         }
 
         private static ContainerSpec.Mount whole(Path source, boolean isReadOnly) {

@@ -140,6 +140,14 @@ final class RuncConfiguration {
         process.put("oomScoreAdj", memoryBytes > 0 ? 500 : 1000);
     }
 
+    /// Sets the `sysctls` of the pod. `runc` refuses those that would affect the machine.
+    void setKernelParameters(JsonNode podSpec) {
+        for (JsonNode each : podSpec.at("/securityContext/sysctls")) {
+            linux.withObjectProperty("sysctl")
+                    .put(each.path("name").asText(), each.path("value").asText());
+        }
+    }
+
     void setNamespaces(LinuxNamespaces shared, JsonNode podSpec, String hostname) {
         root.put("hostname", hostname);
         ArrayNode namespaces = linux.putArray("namespaces");

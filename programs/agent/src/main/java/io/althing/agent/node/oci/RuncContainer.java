@@ -3,6 +3,7 @@ package io.althing.agent.node.oci;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.althing.agent.node.runtime.CommandProcesses;
 import io.althing.agent.node.runtime.ContainerSpec;
+import io.althing.agent.node.runtime.PodFiles;
 import io.althing.agent.node.runtime.RunningContainer;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import java.io.File;
@@ -27,6 +28,9 @@ final class RuncContainer implements RunningContainer {
     private static final System.Logger LOG = System.getLogger(RuncContainer.class.getName());
     private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
     private static final int ERROR_BYTES_MAX = 2 << 10;
+
+    /// The kubelet reads as much of a termination message.
+    private static final int MESSAGE_BYTES_MAX = 4 << 10;
 
     /// Mounts the root and each `subPath`, in a mount namespace that ends with `runc`. The shared lock
     /// shows the next agent that a container may still start or run.
@@ -64,6 +68,7 @@ final class RuncContainer implements RunningContainer {
     private volatile Optional<ProcessHandle> foreground = Optional.empty();
     private volatile String stopSignal = "";
     private volatile boolean wasOutOfMemory;
+    private volatile String message = "";
 
     RuncContainer(HostPrograms programs, String name) {
         this.programs = programs;
@@ -113,6 +118,7 @@ final class RuncContainer implements RunningContainer {
         command.addAll(runc("run", "--keep", "--pid-file=pid", name));
         try {
             Files.write(Files.createDirectories(bundle).resolve("config.json"), configuration.bytes());
+            PodFiles.setMode(Files.createFile(messageFile()), "rw-rw-rw-");
             Process process = builder(command).start();
             foreground = Optional.of(process.toHandle());
             init = ProcessHandle.of(awaitPid(process));
@@ -120,6 +126,7 @@ final class RuncContainer implements RunningContainer {
                 output.accept(process.getInputStream());
                 int code = process.onExit().join().exitValue();
                 wasOutOfMemory = code != 0 && hasOutOfMemoryEvent();
+                message = readMessage();
                 removeCompletely();
                 exit.complete(code);
             });
@@ -127,6 +134,29 @@ final class RuncContainer implements RunningContainer {
             removeCompletely();
             throw e;
         }
+    }
+
+    /// Returns the file for the container's termination message. [#start] creates it.
+    Path messageFile() {
+        return bundle.resolve("termination-log");
+    }
+
+    private String readMessage() {
+        try (InputStream in = Files.newInputStream(messageFile())) {
+            return new String(in.readNBytes(MESSAGE_BYTES_MAX), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            return "the termination message cannot be read: " + e;
+        }
+    }
+
+    @Override
+    public String terminationMessage() {
+        return message;
+    }
+
+    @Override
+    public Optional<Path> changedFiles() {
+        return Optional.of(bundle);
     }
 
     private ProcessBuilder builder(List<String> command) {

@@ -19,8 +19,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 
-/// Executes the actions of probes and lifecycle hooks (`exec`, `httpGet`, `tcpSocket` and `sleep`)
-/// for one run of a container.
+/// Executes the actions of probes and lifecycle hooks (`exec`, `httpGet`, `tcpSocket`, `grpc` and
+/// `sleep`) for one run of a container.
 record ContainerActions(PodSetup setup, JsonNode container, RunningContainer running) {
     private static final int RESPONSE_BYTES_MAX = 10 << 10;
     private static final int STATUS_LINE_LENGTH = "HTTP/1.1 200".length();
@@ -34,6 +34,16 @@ record ContainerActions(PodSetup setup, JsonNode container, RunningContainer run
                         ? Optional.empty()
                         : Optional.of(result.output().isEmpty() ? "exit code " + result.exitCode() : result.output());
             }
+            if (handler.has("grpc")) {
+                var address = new InetSocketAddress(
+                        setup.address(),
+                        setup.actualPort(handler.at("/grpc/port").asInt()));
+                return GrpcHealthCall.run(
+                        setup.sandbox().newSocket(),
+                        address,
+                        handler.at("/grpc/service").asText(""),
+                        timeout);
+            }
             if (handler.has("sleep")) {
                 Duration time = Duration.ofSeconds(handler.at("/sleep/seconds").asLong());
                 setup.wakeups().await(running.exit()::isDone, time.compareTo(timeout) < 0 ? time : timeout);
@@ -44,7 +54,7 @@ record ContainerActions(PodSetup setup, JsonNode container, RunningContainer run
                             handler.has("httpGet"),
                             handler.path(handler.has("httpGet") ? "httpGet" : "tcpSocket"),
                             timeout)
-                    : Optional.of("this node supports only exec, httpGet and tcpSocket");
+                    : Optional.of("this node supports only exec, grpc, httpGet and tcpSocket");
         } catch (IOException | GeneralSecurityException | IllegalArgumentException | InterruptedException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         }

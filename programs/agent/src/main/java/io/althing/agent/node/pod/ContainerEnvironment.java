@@ -44,6 +44,7 @@ final class ContainerEnvironment {
         variables.put("KUBERNETES_SERVICE_HOST", api.getAddress().getHostAddress());
         variables.put("KUBERNETES_SERVICE_PORT", Integer.toString(api.getPort()));
         variables.put("KUBERNETES_SERVICE_PORT_HTTPS", Integer.toString(api.getPort()));
+        addLink("KUBERNETES", "TCP", api.getAddress().getHostAddress(), Integer.toString(api.getPort()));
         if (!setup.isIsolated()) {
             variables.put("POD_IP", setup.address().getHostAddress());
             variables.put("CONTAINER_ROOT", root.toString());
@@ -77,12 +78,29 @@ final class ContainerEnvironment {
             variables.put(prefix + "HOST", address);
             for (JsonNode port : service.at("/spec/ports")) {
                 variables.putIfAbsent(prefix + "PORT", port.path("port").asText());
+                addLink(
+                        variableName(Metadata.name(service)),
+                        port.path("protocol").asText("TCP"),
+                        address,
+                        port.path("port").asText());
                 if (port.has("name")) {
                     variables.put(
                             prefix + "PORT_" + variableName(port.path("name").asText()),
                             port.path("port").asText());
                 }
             }
+        }
+    }
+
+    /// Adds the variables of Docker's links, such as `WEB_PORT_80_TCP_ADDR`. Plain processes do not get
+    /// them, because programs on a machine often read a name such as `WEB_PORT` as their own setting.
+    private void addLink(String service, String protocol, String address, String port) {
+        if (setup.isIsolated()) {
+            String scheme = protocol.toLowerCase(Locale.ROOT);
+            String url = scheme + "://" + address + ":" + port;
+            String name = service + "_PORT_" + port + "_" + protocol;
+            variables.putIfAbsent(service + "_PORT", url);
+            variables.putAll(Map.of(name, url, name + "_PROTO", scheme, name + "_PORT", port, name + "_ADDR", address));
         }
     }
 

@@ -44,8 +44,10 @@ final class ContainerRun {
     int supervise() {
         var _ = running.exit().thenRun(setup::changed);
         Thread.startVirtualThread(this::start);
-        setup.wakeups().await(() -> isOver() || setup.refusal().isPresent(), Wakeups.FOREVER);
-        if (!isOver()) {
+        setup.wakeups().await(() -> isOver() || setup.refusal().isPresent() || worker.hasNewImage(), Wakeups.FOREVER);
+        if (!isOver() && worker.hasNewImage()) {
+            fail(container, "Container " + worker.name() + " definition changed, will be restarted");
+        } else if (!isOver()) {
             fail(
                     container,
                     "Stopping container " + worker.name() + ": "
@@ -61,8 +63,8 @@ final class ContainerRun {
         return running.exit().join();
     }
 
-    /// Returns whether the node has stopped the container because a probe or a hook failed, or
-    /// because a protection was missing.
+    /// Returns whether the node has stopped the container because a probe or a hook failed,
+    /// because a protection was missing, or because the image has changed.
     boolean hasFailed() {
         return !failure.isEmpty();
     }

@@ -107,10 +107,13 @@ final class ContainerState {
         });
     }
 
-    void running(int run, String id, String imageId) {
+    void running(int run, String id, String image, String imageId) {
         change(next -> {
             leaveRun(next);
-            next.put("restartCount", run).put("containerID", id).put("imageID", imageId);
+            next.put("restartCount", run)
+                    .put("containerID", id)
+                    .put("image", image)
+                    .put("imageID", imageId);
             next.putObject("state").putObject("running").put("startedAt", now());
         });
     }

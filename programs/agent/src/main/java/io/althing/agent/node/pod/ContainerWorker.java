@@ -12,12 +12,15 @@ import io.althing.agent.node.runtime.RunningContainer;
 import io.althing.feature.kubernetes.logs.LogRequest;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectJson;
+import io.althing.feature.kubernetes.object.PodResources;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,8 +36,11 @@ final class ContainerWorker {
     private static final int MESSAGE_LINES = 20;
     private static final int MESSAGE_BYTES_MAX = 2048;
 
+    /// As in Kubernetes, the containers of a pod share this length for their termination messages.
+    private static final int POD_MESSAGES_LENGTH_MAX = 12 << 10;
+
     private final PodSetup setup;
-    private final JsonNode container;
+    private volatile JsonNode container;
     private final boolean isInit;
     private final ContainerState state;
     private final ContainerLog log;
@@ -69,6 +75,33 @@ final class ContainerWorker {
 
     String name() {
         return container.path("name").asText();
+    }
+
+    /// Returns the container as the pod declared it at the last start.
+    JsonNode container() {
+        return container;
+    }
+
+    private JsonNode declared() {
+        return PodResources.containers(setup.pod().path("spec"))
+                .filter(each -> each.path("name").asText().equals(name()))
+                .findFirst()
+                .orElse(container);
+    }
+
+    /// Returns whether the image has changed since the last start. No other field of a container
+    /// can change.
+    boolean hasNewImage() {
+        return !declared().path("image").equals(container.path("image"));
+    }
+
+    Optional<Path> changedFiles() {
+        return Optional.ofNullable(current).flatMap(RunningContainer::changedFiles);
+    }
+
+    /// Waits before the next attempt. A new image is tried at once.
+    private void pause(Duration time) {
+        setup.wakeups().await(() -> isStopping || hasNewImage(), time);
     }
 
     ContainerState state() {
@@ -132,7 +165,7 @@ final class ContainerWorker {
 
     private void run() {
         while (!isStopping && (!state.isTerminated() || isRestarted())) {
-            if (state.isTerminated() && backOff.isPositive()) {
+            if (state.isTerminated() && backOff.isPositive() && !hasNewImage()) {
                 String where = Metadata.name(setup.pod()) + "_" + Metadata.namespace(setup.pod()) + "("
                         + Metadata.uid(setup.pod()) + ")";
                 long seconds = backOff.toSeconds();
@@ -141,7 +174,7 @@ final class ContainerWorker {
                         "back-off " + (seconds < 60 ? "" : seconds / 60 + "m") + seconds % 60
                                 + "s restarting failed container=" + name() + " pod=" + where);
                 warning("BackOff", "Back-off restarting failed container " + name() + " in pod " + where);
-                setup.wakeups().await(this::isStopping, backOff);
+                pause(backOff);
             }
             if (state.hasRun()) {
                 backOff = doubled(backOff);
@@ -174,13 +207,19 @@ final class ContainerWorker {
     private boolean isRestarted() {
         String policy =
                 isSidecar() ? "Always" : setup.pod().at("/spec/restartPolicy").asText("Always");
-        return !policy.equals("Never")
-                && (!state.hasSucceeded() || wasUnhealthy || (policy.equals("Always") && isLongRunning()));
+        return (wasUnhealthy && hasNewImage())
+                || !policy.equals("Never")
+                        && (!state.hasSucceeded() || wasUnhealthy || (policy.equals("Always") && isLongRunning()));
     }
 
     /// Runs the container once, and blocks until it ends. Returns false, after a pause, if the
     /// container could not be created and the attempt does not count as a run.
     private boolean runOnce() {
+        if (hasNewImage()) {
+            container = declared();
+            backOff = Duration.ZERO;
+            pullBackOff = Duration.ZERO;
+        }
         int number = state.nextRun();
         log.begin(number);
         try {
@@ -190,7 +229,7 @@ final class ContainerWorker {
             RunningContainer running = setup.sandbox().start(spec, output -> log.write(number, output));
             long startNanos = System.nanoTime();
             current = running;
-            state.running(number, running.id(), imageId);
+            state.running(number, running.id(), container.path("image").asText(), imageId);
             normal("Started", "Started container " + name());
             var run = new ContainerRun(setup, this, container, running);
             int code = run.supervise();
@@ -199,7 +238,9 @@ final class ContainerWorker {
                     number,
                     code,
                     code == 0 ? "Completed" : running.wasOutOfMemory() ? "OOMKilled" : "Error",
-                    code == 0 ? "" : lastLines(number),
+                    code == 0 || !running.terminationMessage().isEmpty()
+                            ? shortened(running.terminationMessage())
+                            : lastLines(number),
                     code == 0 && !isLongRunning());
             backOff = System.nanoTime() - startNanos > STABLE_RUN.toNanos() ? Duration.ZERO : backOff;
             return true;
@@ -214,16 +255,22 @@ final class ContainerWorker {
                 return true;
             }
             state.waiting(e.reason(), message);
-            setup.wakeups().await(this::isStopping, setup.host().refreshInterval());
+            pause(setup.host().refreshInterval());
             if (e.reason().equals(ContainerException.PULL_ERROR)) {
                 state.waiting("ImagePullBackOff", "Back-off pulling image: " + message);
                 pullBackOff = doubled(pullBackOff);
-                setup.wakeups().await(this::isStopping, pullBackOff);
+                pause(pullBackOff);
             }
             return false;
         } finally {
             log.end();
         }
+    }
+
+    private String shortened(String message) {
+        long lengthMax = POD_MESSAGES_LENGTH_MAX
+                / PodResources.containers(setup.pod().path("spec")).count();
+        return message.substring(0, (int) Math.min(message.length(), lengthMax));
     }
 
     private String lastLines(int run) {

@@ -6,6 +6,8 @@ import io.althing.feature.kubernetes.builtin.field.ObjectField;
 import io.althing.feature.kubernetes.object.LabelSelector;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectJson;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -37,6 +39,8 @@ public final class MissingProtections {
             "sizeLimit",
             "sysctls");
 
+    private static final boolean HAS_SELINUX = Files.exists(Path.of("/sys/fs/selinux/enforce"));
+
     /// Maps each missing protection to the first field or NetworkPolicy that requests it.
     private final Map<String, String> places = new TreeMap<>();
 
@@ -59,7 +63,7 @@ public final class MissingProtections {
         missing.checkNetwork(pod, networkPolicies);
         missing.places.keySet().removeAll(ignored);
         if (isIsolated) {
-            missing.places.keySet().removeAll(List.of("readOnly", "readOnlyRootFilesystem"));
+            missing.places.keySet().removeAll(List.of("readOnly", "readOnlyRootFilesystem", "sizeLimit", "sysctls"));
         }
         return missing.places.isEmpty()
                 ? Optional.empty()
@@ -96,7 +100,7 @@ public final class MissingProtections {
         Set<String> sharedVolumes = new HashSet<>();
         for (ObjectField volume : spec.get("volumes").items()) {
             addIf(volume.get("emptyDir"), "sizeLimit", _ -> true);
-            addIf(volume.get("emptyDir"), "medium", _ -> true);
+            addIf(volume.get("emptyDir"), "medium", _ -> !isIsolated || !PodVolumes.isInMemory(volume.node()));
             addIf(volume.get("persistentVolumeClaim"), "readOnly", JsonNode::asBoolean);
             // Only hostPath, emptyDir and claims need readOnly enforced. All others are private copies, so writing
             // to them affects nothing outside the pod.
@@ -109,7 +113,7 @@ public final class MissingProtections {
         Stream.of("initContainers", "containers")
                 .flatMap(each -> spec.get(each).items().stream())
                 .forEach(container -> {
-                    checkShared(container, isIsolated ? Set.of("cpu", "memory") : Set.of());
+                    checkShared(container, isIsolated ? Set.of("cpu", "memory", "ephemeral-storage") : Set.of());
                     for (ObjectField mount : container.get("volumeMounts").items()) {
                         addIf(
                                 mount,
@@ -132,15 +136,15 @@ public final class MissingProtections {
                     isIsolated && profile.equals("seccompProfile") ? "Unconfined|RuntimeDefault" : "Unconfined";
             addIf(context, profile, value -> !value.path("type").asText().matches(provided));
         }
-        addIf(context, "seLinuxOptions", value -> !value.isEmpty());
+        // As under Kubernetes, labels mean nothing for a container on a machine without SELinux.
+        addIf(context, "seLinuxOptions", value -> !value.isEmpty() && (!isIsolated || HAS_SELINUX));
         addIf(context, "sysctls", _ -> true);
         addIf(context, "readOnlyRootFilesystem", JsonNode::asBoolean);
         // The limit of an extended resource, such as example.com/gpu, is only a request to the scheduler.
-        addIf(
-                owner.get("resources"),
-                "limits",
-                value -> value.properties().stream()
-                        .anyMatch(each -> !each.getKey().contains("/") && !enforcedLimits.contains(each.getKey())));
+        ObjectField limits = owner.get("resources").get("limits");
+        for (String resource : limits.names()) {
+            add("limits", limits.key(resource), !resource.contains("/") && !enforcedLimits.contains(resource));
+        }
     }
 
     /// Reports a missing protection if NetworkPolicies restrict the pod. Policies are additive, so

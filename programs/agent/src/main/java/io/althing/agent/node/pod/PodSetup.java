@@ -11,6 +11,9 @@ import io.althing.agent.node.runtime.PodSandbox;
 import io.althing.agent.node.runtime.PrivateView;
 import io.althing.agent.node.runtime.Privileges;
 import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.ObjectJson;
+import io.althing.feature.kubernetes.object.PodResources;
+import io.althing.feature.kubernetes.object.Quantity;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -20,6 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The state that the threads of one pod share: the pod object, its volumes, its assigned ports,
@@ -121,11 +125,36 @@ final class PodSetup {
         if (sandbox == null) {
             sandbox = host.runtime().open(pod);
         }
+        for (JsonNode volume : pod.at("/spec/volumes")) {
+            if (PodVolumes.isInMemory(volume)) {
+                sandbox().keepInMemory(volumes.folderOf(volume), memoryBytesOf(volume));
+            }
+        }
         host.cluster().confine(pod, address());
         prepareNames();
         if (!isIsolated()) {
             ports = host.ports().assign(pod);
         }
+    }
+
+    /// Returns the capacity of a volume in memory, or 0 if the pod sets none. Together these volumes
+    /// hold at most the pod's memory limit, because their files outlast the container that has paid for
+    /// them. If their sizes add up to more, each gets its part of the limit.
+    private long memoryBytesOf(JsonNode volume) {
+        JsonNode spec = pod.path("spec");
+        if (!PodResources.containers(spec).allMatch(each -> Quantity.units(each.at("/resources/limits/memory")) > 0)) {
+            return Quantity.units(volume.at("/emptyDir/sizeLimit"));
+        }
+        long limit = PodResources.limits(spec).getOrDefault("memory", 0L);
+        ToDoubleFunction<JsonNode> wanted = each -> {
+            long size = Quantity.units(each.at("/emptyDir/sizeLimit"));
+            return size > 0 ? Math.min(size, limit) : limit;
+        };
+        double sum = ObjectJson.stream(spec.path("volumes"))
+                .filter(PodVolumes::isInMemory)
+                .mapToDouble(wanted)
+                .sum();
+        return (long) Math.ceil(wanted.applyAsDouble(volume) * Math.min(1, limit / sum));
     }
 
     /// Returns the ports at which the pod's programs listen.

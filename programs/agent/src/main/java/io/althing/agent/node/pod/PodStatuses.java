@@ -11,23 +11,25 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Computes the `status` of a pod from the statuses of its containers. Conditions that other
 /// controllers have set are kept.
 final class PodStatuses {
-    static final String DEADLINE_MESSAGE = "Pod was active on the node longer than the specified deadline";
+    /// Why the node has stopped a pod, which then counts as failed.
+    record Failure(String reason, String message) {}
 
     /// How far a pod has come in its life cycle.
     ///
     /// @param isFinished whether no container of the pod will run again
-    /// @param isDeadlineExceeded whether the pod was stopped because it exceeded `activeDeadlineSeconds`
+    /// @param failure null unless the pod has exceeded its deadline or a limit
     record Progress(
             long startMillis,
             boolean isPrepared,
             boolean isInitialized,
             boolean isStopping,
             boolean isFinished,
-            boolean isDeadlineExceeded) {}
+            @Nullable Failure failure) {}
 
     private final ObjectNode pod;
     private final List<ContainerWorker> inits;
@@ -54,8 +56,8 @@ final class PodStatuses {
         } else {
             status.put("podIP", podAddress).putArray("podIPs").addObject().put("ip", podAddress);
         }
-        if (progress.isDeadlineExceeded) {
-            status.put("reason", "DeadlineExceeded").put("message", DEADLINE_MESSAGE);
+        if (progress.failure != null) {
+            status.put("reason", progress.failure.reason).put("message", progress.failure.message);
         }
         condition("PodReadyToStartContainers", progress.isPrepared && !progress.isFinished, "", "");
         List<String> incomplete =
@@ -76,7 +78,7 @@ final class PodStatuses {
 
     private String phase() {
         if (progress.isFinished) {
-            return !progress.isDeadlineExceeded
+            return progress.failure == null
                             && containers.stream().allMatch(each -> each.state().hasSucceeded())
                     ? "Succeeded"
                     : "Failed";

@@ -58,6 +58,9 @@ final class PodVolumes {
         if (path == null) {
             throw new IOException("the pod has no volume \"" + volume + "\"");
         }
+        if (subPath.startsWith("/")) {
+            throw new IOException("the subPath \"" + subPath + "\" must not be an absolute path");
+        }
         Path source = PodFiles.below(path, subPath);
         // Only the agent writes the files of Secrets and the like, so their links are safe to follow.
         return written.containsKey(volume)
@@ -91,6 +94,15 @@ final class PodVolumes {
         }
     }
 
+    static boolean isInMemory(JsonNode volume) {
+        return volume.at("/emptyDir/medium").asText().equals("Memory");
+    }
+
+    /// Returns the folder of a volume that the node creates, such as an `emptyDir`.
+    Path folderOf(JsonNode volume) {
+        return directory.resolve(volume.path("name").asText());
+    }
+
     /// Creates a volume, or updates its files. If this fails, the previous files stay in place.
     void prepare(JsonNode volume) throws IOException, ContainerException {
         String name = volume.path("name").asText();
@@ -112,7 +124,7 @@ final class PodVolumes {
             }
             return;
         }
-        Path path = Files.createDirectories(directory.resolve(name));
+        Path path = Files.createDirectories(folderOf(volume));
         boolean hasFiles = volume.size() > 1 && !volume.has("emptyDir");
         if (group != null && !paths.containsKey(name)) {
             // With the setgid bit, new files get the group of the directory.

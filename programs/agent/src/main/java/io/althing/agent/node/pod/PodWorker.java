@@ -6,6 +6,7 @@ import io.althing.agent.node.api.NodeEvent;
 import io.althing.agent.node.api.Wakeups;
 import io.althing.agent.node.runtime.ContainerException;
 import io.althing.agent.node.runtime.ContainerLogReader;
+import io.althing.agent.node.runtime.PodFiles;
 import io.althing.agent.node.runtime.RunningContainer;
 import io.althing.feature.kubernetes.logs.LogRequest;
 import io.althing.feature.kubernetes.object.ApiStatusException;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Runs one pod: prepares its volumes and ports, runs the init containers and then the main
 /// containers, and stops them. It needs a member only to read a ConfigMap or a Secret for the first
@@ -43,7 +45,7 @@ public final class PodWorker {
     private volatile boolean isSuspended;
     private volatile boolean isPrepared;
     private volatile boolean isInitialized;
-    private volatile boolean isDeadlineExceeded;
+    private volatile PodStatuses.@Nullable Failure failure;
     private volatile boolean hasEnded;
 
     /// @param directory the pod's own directory; it may contain files from an earlier run of the
@@ -76,6 +78,9 @@ public final class PodWorker {
             } finally {
                 stopContainers();
                 setup.release();
+                if (!isSuspended) {
+                    deleteEmptyDirs();
+                }
                 hasEnded = true;
                 setup.changed();
             }
@@ -86,7 +91,10 @@ public final class PodWorker {
     /// finished.
     public void update(ObjectNode pod) {
         setup.update(pod);
-        if (Metadata.isDeleting(pod) || isFinished(pod)) {
+        if (isFinished(pod)) {
+            // A finished pod counts neither for its node nor for a quota, so it must not keep running.
+            stop(0);
+        } else if (Metadata.isDeleting(pod)) {
             stop(pod.at("/metadata/deletionGracePeriodSeconds").asLong(graceSeconds()));
         }
     }
@@ -158,24 +166,74 @@ public final class PodWorker {
     }
 
     /// Waits until the condition is true or the pod must stop. In the meantime, periodically
-    /// refreshes the volumes and checks the protections.
+    /// refreshes the volumes, and checks the protections and the limits on storage.
     private void supervise(BooleanSupplier condition) {
         // Refresh on another thread, so that an unresponsive member cannot delay a stop.
         Thread refresh = Thread.ofVirtual().unstarted(() -> {});
+        Thread measuring = refresh;
         while (!pause(condition)) {
             setup.checkProtections();
             refresh = refresh.isAlive() ? refresh : Thread.startVirtualThread(this::prepareVolumes);
+            measuring = measuring.isAlive() ? measuring : Thread.startVirtualThread(this::checkStorage);
         }
         refresh.interrupt();
+        measuring.interrupt();
+    }
+
+    /// A pod that has ended counts for no quota, so its files must not stay until it is deleted.
+    private void deleteEmptyDirs() {
+        for (JsonNode volume : pod().at("/spec/volumes")) {
+            try {
+                if (setup.isIsolated() && volume.has("emptyDir")) {
+                    PodFiles.delete(setup.volumes().folderOf(volume));
+                }
+            } catch (IOException e) {
+                setup.host().events().accept(NodeEvent.warning(pod(), "", "FailedToDeleteVolume", e.toString()));
+            }
+        }
+    }
+
+    /// Waits until containers have ended. The pod chooses its grace period, so its limits on storage
+    /// still apply in the meantime.
+    private void awaitEnd(BooleanSupplier condition) {
+        while (!await(condition, setup.host().refreshInterval())) {
+            checkStorage();
+        }
+    }
+
+    private void checkStorage() {
+        if (!setup.isIsolated()) {
+            return;
+        }
+        try {
+            new StorageLimits(
+                            setup,
+                            Stream.concat(inits.stream(), containers.stream()).toList())
+                    .violation()
+                    .ifPresent(why -> fail("Evicted", why, 0));
+        } catch (IOException e) {
+            setup.host()
+                    .events()
+                    .accept(NodeEvent.warning(
+                            pod(), "", "FailedToMeasure", "the limits on storage are not checked: " + e.getMessage()));
+        } catch (InterruptedException _) {
+            // The containers have ended.
+        }
+    }
+
+    private synchronized void fail(String reason, String message, long graceSeconds) {
+        if (failure == null && !hasEnded) {
+            failure = new PodStatuses.Failure(reason, message);
+            setup.host().events().accept(NodeEvent.warning(pod(), "", reason, message));
+            stop(graceSeconds);
+        }
     }
 
     private boolean pause(BooleanSupplier condition) {
         long deadlineSeconds = setup.pod().at("/spec/activeDeadlineSeconds").asLong(Integer.MAX_VALUE);
         Duration left = Duration.ofSeconds(deadlineSeconds).minusNanos(System.nanoTime() - startNanos);
         if (!left.isPositive() && !isStopping) {
-            isDeadlineExceeded = true;
-            setup.host().events().accept(NodeEvent.normal(pod(), "", "DeadlineExceeded", PodStatuses.DEADLINE_MESSAGE));
-            stop(graceSeconds());
+            fail("DeadlineExceeded", "Pod was active on the node longer than the specified deadline", graceSeconds());
         }
         Duration interval = setup.host().refreshInterval();
         return await(() -> isStopping || condition.getAsBoolean(), left.compareTo(interval) < 0 ? left : interval);
@@ -269,10 +327,10 @@ public final class PodWorker {
         }
         stop(graceSeconds());
         containers.forEach(ContainerWorker::stop);
-        await(() -> containers.stream().noneMatch(ContainerWorker::isActive), Wakeups.FOREVER);
+        awaitEnd(() -> containers.stream().noneMatch(ContainerWorker::isActive));
         for (ContainerWorker init : inits.reversed()) {
             init.stop();
-            await(() -> !init.isActive(), Wakeups.FOREVER);
+            awaitEnd(() -> !init.isActive());
         }
     }
 
@@ -283,7 +341,7 @@ public final class PodWorker {
             return pod.path("status");
         }
         var progress = new PodStatuses.Progress(
-                startMillis, isPrepared, isInitialized, isStopping, hasEnded && !isSuspended, isDeadlineExceeded);
+                startMillis, isPrepared, isInitialized, isStopping, hasEnded && !isSuspended, failure);
         return new PodStatuses(pod, inits, containers, progress)
                 .status(
                         setup.host().address().getHostAddress(),

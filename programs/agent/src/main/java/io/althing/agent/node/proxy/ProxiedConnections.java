@@ -110,7 +110,8 @@ public final class ProxiedConnections {
         reset(client);
     }
 
-    static void copy(Socket from, Socket to) {
+    /// Copies bytes until the first socket has no more, and then ends the output of the second.
+    public static void copy(Socket from, Socket to) {
         try {
             to.setTcpNoDelay(true);
             to.setKeepAlive(true);

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -49,18 +50,41 @@ public final class ServiceNames {
         }
     }
 
+    /// A port at which a Service, or a pod of a headless Service, is reached.
+    ///
+    /// @param name the name of the port; empty if it has none
+    /// @param targets the names of [Entry]s. The ports of one EndpointSlice share this list, because a
+    ///     small slice can have 100 ports for each of 1,000 endpoints
+    public record Port(
+            String namespace, String service, String name, String protocol, List<String> targets, int number) {
+        Port(JsonNode service, JsonNode port, List<String> targets, int number) {
+            this(
+                    Metadata.namespace(service),
+                    Metadata.name(service),
+                    port.path("name").asText(""),
+                    port.path("protocol").asText("TCP"),
+                    targets,
+                    number);
+        }
+    }
+
+    private record SamePorts(Map<String, Integer> actual, boolean hasAlias) {}
+
     final Map<InetSocketAddress, ServiceRoute> routes = new HashMap<>();
 
     /// The headless Services that have more pods than there are aliases.
     final Set<ObjectNode> incomplete = new HashSet<>();
 
     private final List<Entry> entries = new ArrayList<>();
+    private final List<Port> ports = new ArrayList<>();
     private final Map<String, InetAddress> aliases = new HashMap<>();
     private final Set<InetAddress> taken = new HashSet<>();
     private final Map<String, InetAddress> earlier;
     private final String node;
     private final InetAddress nodeAddress;
+    private final Predicate<String> hasOwnAddress;
 
+    /// @param hasOwnAddress whether an address is that of a container on this node
     /// @param previous the names before the change, whose aliases stay as they are; null at the
     ///     start
     ServiceNames(
@@ -68,7 +92,9 @@ public final class ServiceNames {
             Collection<ObjectNode> slices,
             String node,
             InetAddress nodeAddress,
+            Predicate<String> hasOwnAddress,
             @Nullable ServiceNames previous) {
+        this.hasOwnAddress = hasOwnAddress;
         this.node = node;
         this.nodeAddress = nodeAddress;
         this.earlier = previous == null ? Map.of() : previous.aliases;
@@ -81,18 +107,29 @@ public final class ServiceNames {
             if (ServiceRanges.hasAddress(address)) {
                 entries.add(
                         new Entry(Metadata.namespace(service), Metadata.name(service), InetAddress.ofLiteral(address)));
+                service.at("/spec/ports")
+                        .forEach(port -> ports.add(new Port(
+                                service,
+                                port,
+                                List.of(Metadata.name(service)),
+                                port.path("port").asInt())));
             } else if (address.equals("None")) {
+                Map<SamePorts, List<String>> targets = new HashMap<>();
                 ServiceEndpoint.of(slicesByService.getOrDefault(
                                 Metadata.namespace(service) + "/" + Metadata.name(service), List.of()))
                         .stream()
                         .filter(ServiceEndpoint::isReady)
-                        .forEach(each -> add(service, each));
+                        .forEach(each -> add(service, each, targets));
             }
         }
     }
 
     public List<Entry> entries() {
         return entries;
+    }
+
+    List<Port> ports() {
+        return ports;
     }
 
     /// Returns the name that `hostname` prints in a pod.
@@ -114,39 +151,58 @@ public final class ServiceNames {
         return bytes.length == 4 && bytes[0] == 127 && (bytes[1] & 0xf0) == 112;
     }
 
-    private void add(ObjectNode service, ServiceEndpoint endpoint) {
-        Map<Integer, Integer> ports = new TreeMap<>();
+    private void add(ObjectNode service, ServiceEndpoint endpoint, Map<SamePorts, List<String>> targets) {
+        Map<Integer, Integer> actualPorts = new TreeMap<>();
         for (JsonNode port : service.at("/spec/ports")) {
             int actual = endpoint.ports().getOrDefault(port.path("name").asText(""), 0);
             if (port.path("protocol").asText("TCP").equals("TCP")
                     && ServiceRoute.isSafe(endpoint.address(), actual, nodeAddress)) {
-                ports.put(
-                        port.path("targetPort").isNumber()
-                                ? port.path("targetPort").asInt()
-                                : port.path("port").asInt(),
-                        actual);
+                actualPorts.put(declaredPort(port), actual);
             }
         }
         String namespace = Metadata.namespace(service);
-        String name = endpoint.name() + "." + Metadata.name(service);
+        // Users can write EndpointSlices, and a name with a line break or a dot could redirect other names.
+        String label = endpoint.name().matches("[a-z0-9-]{1,63}")
+                ? endpoint.name()
+                : endpoint.address().getHostAddress().replaceAll("\\W", "-");
+        String name = label + "." + Metadata.name(service);
         InetAddress address = endpoint.address();
-        if (!endpoint.node().isEmpty()
-                && ports.entrySet().stream().anyMatch(each -> !each.getKey().equals(each.getValue()))) {
+        // A pod with an address of its own listens at the ports that it declares.
+        boolean needsAlias = !endpoint.node().isEmpty()
+                && !hasOwnAddress.test(address.getHostAddress())
+                && actualPorts.entrySet().stream()
+                        .anyMatch(each -> !each.getKey().equals(each.getValue()));
+        if (needsAlias) {
             if (aliases.size() >= ALIASES_MAX) {
                 incomplete.add(service);
                 return;
             }
             InetAddress alias = aliases.computeIfAbsent(name + "." + namespace, this::aliasFor);
-            ports.forEach((declared, actual) -> routes.put(
+            actualPorts.forEach((declared, actual) -> routes.put(
                     new InetSocketAddress(alias, declared),
                     new ServiceRoute(service, List.of(new InetSocketAddress(endpoint.address(), actual)), _ -> true)));
             address = alias;
         }
         entries.add(new Entry(namespace, Metadata.name(service), address));
-        // Users can write EndpointSlices, and a name with a line break or a dot could redirect other names.
-        if (endpoint.name().matches("[a-z0-9-]{1,63}")) {
-            entries.add(new Entry(namespace, name, address));
+        entries.add(new Entry(namespace, name, address));
+        targets.computeIfAbsent(new SamePorts(endpoint.ports(), needsAlias), same -> addPorts(service, same))
+                .add(name);
+    }
+
+    /// Adds the ports of a group of endpoints, and returns the list for the names of these endpoints.
+    private List<String> addPorts(ObjectNode service, SamePorts same) {
+        List<String> names = new ArrayList<>();
+        for (JsonNode port : service.at("/spec/ports")) {
+            if (same.actual.get(port.path("name").asText("")) instanceof Integer actual && actual > 0) {
+                ports.add(new Port(service, port, names, same.hasAlias ? declaredPort(port) : actual));
+            }
         }
+        return names;
+    }
+
+    private static int declaredPort(JsonNode port) {
+        return port.path(port.path("targetPort").isNumber() ? "targetPort" : "port")
+                .asInt();
     }
 
     private InetAddress aliasFor(String name) {

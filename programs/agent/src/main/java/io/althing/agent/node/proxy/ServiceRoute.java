@@ -27,8 +27,14 @@ record ServiceRoute(ObjectNode service, List<InetSocketAddress> backends, Predic
     private record Backend(ServiceEndpoint endpoint, int port) {}
 
     /// Computes all routes of a node, keyed by the address that the node must listen on.
+    ///
+    /// @param balanced the Services of the type `LoadBalancer` that this node serves, by their ports
     static Map<InetSocketAddress, ServiceRoute> all(
-            Collection<ObjectNode> services, Collection<ObjectNode> slices, String node, InetAddress nodeAddress) {
+            Collection<ObjectNode> services,
+            Collection<ObjectNode> slices,
+            Map<Integer, ObjectNode> balanced,
+            String node,
+            InetAddress nodeAddress) {
         Map<String, List<ObjectNode>> slicesByService = slices.stream()
                 .collect(Collectors.groupingBy(
                         slice -> Metadata.namespace(slice) + "/" + ServiceEndpoint.serviceOf(slice)));
@@ -45,6 +51,8 @@ record ServiceRoute(ObjectNode service, List<InetSocketAddress> backends, Predic
                 List<Backend> usable = endpoints.stream()
                         .map(each -> new Backend(each, each.ports().getOrDefault(portName, 0)))
                         .filter(each -> isSafe(each.endpoint.address(), each.port, nodeAddress))
+                        .filter(each ->
+                                !(each.endpoint.address().equals(nodeAddress) && balanced.containsKey(each.port)))
                         .toList();
                 String address = spec.path("clusterIP").asText();
                 if (ServiceRanges.hasAddress(address)) {
@@ -58,6 +66,11 @@ record ServiceRoute(ObjectNode service, List<InetSocketAddress> backends, Predic
                     routes.put(
                             new InetSocketAddress(
                                     nodeAddress, port.path("nodePort").asInt()),
+                            of(service, usable, spec.path("externalTrafficPolicy"), node, sourceRanges(service)));
+                }
+                if (service.equals(balanced.get(port.path("port").asInt()))) {
+                    routes.put(
+                            new InetSocketAddress(nodeAddress, port.path("port").asInt()),
                             of(service, usable, spec.path("externalTrafficPolicy"), node, sourceRanges(service)));
                 }
             }
@@ -101,8 +114,8 @@ record ServiceRoute(ObjectNode service, List<InetSocketAddress> backends, Predic
                 allowsClient);
     }
 
-    /// Returns the client filter for `loadBalancerSourceRanges`. Node ports apply it, because they
-    /// take the place of a load balancer. An invalid range matches no client.
+    /// Returns the client filter for `loadBalancerSourceRanges`. Node ports apply it too, because
+    /// they can take the place of a load balancer. An invalid range matches no client.
     private static Predicate<InetSocketAddress> sourceRanges(ObjectNode service) {
         List<String> ranges = ObjectJson.texts(service.at("/spec/loadBalancerSourceRanges"));
         String annotation = Metadata.annotation(service, "service.beta.kubernetes.io/load-balancer-source-ranges");

@@ -10,10 +10,14 @@ import java.nio.file.SecureDirectoryStream;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
 
 /// File operations for the directories of pods. These directories contain links to other
 /// directories of the node, so a deletion never follows links.
 public final class PodFiles {
+    private static final Duration MEASURING_TIMEOUT = Duration.ofMinutes(2);
+
     private PodFiles() {}
 
     /// Deletes a file, or a directory with all that it contains.
@@ -54,6 +58,20 @@ public final class PodFiles {
                 open.deleteFile(name);
             }
         }
+    }
+
+    /// Returns the disk space of a directory with all that it contains, or 0 if it does not exist.
+    public static long usedBytes(Path directory) throws IOException, InterruptedException {
+        // du follows no links, and also measures trees that are too deep for a path.
+        List<String> command = List.of("du", "-sxk", directory.toString());
+        // du fails if a file disappears meanwhile, but still prints the sum of the other files.
+        Process process = new ProcessBuilder(command)
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        String number = CommandProcesses.await(process, command, MEASURING_TIMEOUT)
+                .output()
+                .split("\\s", 2)[0];
+        return number.matches("\\d{1,15}") ? Long.parseLong(number) << 10 : 0;
     }
 
     /// Returns the uid of a file's owner.

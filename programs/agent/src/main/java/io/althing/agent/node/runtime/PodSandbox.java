@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -20,6 +21,12 @@ public interface PodSandbox {
     default Socket newSocket() throws IOException {
         return SocketChannel.open().socket();
     }
+
+    /// Replaces an empty volume with a file system in memory, unless that is done already. Call it
+    /// before a container starts. A runtime that does not isolate pods keeps the volume on disk.
+    ///
+    /// @param sizeBytes the capacity; 0 for half of the machine's memory
+    default void keepInMemory(Path volume, long sizeBytes) throws IOException {}
 
     /// Provides the image for the next start of a container, and returns its `imageID`.
     default String pull(ImageRequest request) throws ContainerException {

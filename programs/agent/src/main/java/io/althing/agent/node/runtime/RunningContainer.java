@@ -1,8 +1,10 @@
 package io.althing.agent.node.runtime;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /// A handle for one run of a container. Implementations must be thread-safe.
@@ -32,6 +34,17 @@ public interface RunningContainer {
     /// Returns whether the kernel has killed a process of the ended container for lack of memory.
     default boolean wasOutOfMemory() {
         return false;
+    }
+
+    /// Returns the beginning of what the ended container has written to its `terminationMessagePath`.
+    default String terminationMessage() {
+        return "";
+    }
+
+    /// Returns the folder with the files that the container has changed in its image; empty if the
+    /// container has no image.
+    default Optional<Path> changedFiles() {
+        return Optional.empty();
     }
 
     /// Asks the container to shut down, with SIGTERM or the stop signal of its image.

@@ -9,6 +9,7 @@ import io.althing.feature.kubernetes.object.ApiStatusException;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -96,9 +97,13 @@ final class CommandSession implements PodSession.Handler {
         return status;
     }
 
-    private static void finish(PodSession session, ObjectNode status) {
+    private void finish(PodSession session, ObjectNode status) {
         status.putObject("metadata");
-        session.send(STATUS, ObjectJson.bytes(status));
+        if (!request.subprotocol().equals(SessionRequest.FIRST_CHANNELS)) {
+            session.send(STATUS, ObjectJson.bytes(status));
+        } else if (status.has("message")) {
+            session.send(STATUS, status.path("message").asText().getBytes(StandardCharsets.UTF_8));
+        }
         session.end();
     }
 

@@ -20,7 +20,7 @@ final class ForwardedPorts {
             beyond = "the client gets an error")
     static final int CONNECTIONS_MAX = 128;
 
-    private static final int CONNECT_MILLIS = 2_000;
+    static final int CONNECT_MILLIS = 2_000;
 
     private final PodWorker pod;
     private final Map<Integer, Socket> open = new ConcurrentHashMap<>();

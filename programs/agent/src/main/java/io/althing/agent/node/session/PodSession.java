@@ -1,15 +1,20 @@
 package io.althing.agent.node.session;
 
+import io.althing.agent.TransferDeadline;
 import io.althing.agent.node.pod.PodWorker;
+import io.althing.agent.node.proxy.ProxiedConnections;
 import io.althing.feature.kubernetes.logs.SessionLink;
 import io.althing.feature.kubernetes.logs.SessionRequest;
 import io.althing.store.data.Limit;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -49,14 +54,20 @@ public final class PodSession {
     }
 
     /// A session that is accepted, and has not started anything yet.
-    public interface Accepted {
+    public interface Accepted extends Closeable {
         void run(SessionLink link, Socket socket) throws IOException, InterruptedException;
+
+        @Override
+        default void close() throws IOException {}
     }
 
     /// Checks a request.
     ///
     /// @throws IOException if the session is not possible; the message is sent to the client
     public static Accepted accept(SessionRequest request, PodWorker pod) throws IOException {
+        if (List.of(SessionRequest.PROXY, SessionRequest.WEBHOOK).contains(request.subprotocol())) {
+            return connect(pod, request.ports().getFirst());
+        }
         Handler handler = !request.command().isEmpty()
                 ? new CommandSession(request, pod.running(request.container()))
                 : request.subprotocol().equals(SessionRequest.TUNNEL)
@@ -67,6 +78,39 @@ public final class PodSession {
                     "exec and port-forward need a WebSocket, as kubectl uses since 1.31; plain SPDY is not served");
         }
         return (link, socket) -> new PodSession(link).run(handler, pod, socket);
+    }
+
+    private static Accepted connect(PodWorker pod, int containerPort) throws IOException {
+        InetSocketAddress address = pod.addressOf(containerPort);
+        Socket port = pod.newSocket();
+        try {
+            port.connect(address, ForwardedPorts.CONNECT_MILLIS);
+        } catch (IOException e) {
+            port.close();
+            throw new IOException(
+                    "dial tcp " + address.getHostString() + ":" + address.getPort() + ": " + e.getMessage(), e);
+        }
+        return new Accepted() {
+            @Override
+            public void run(SessionLink link, Socket member) throws IOException {
+                Thread.startVirtualThread(() -> ProxiedConnections.copy(port, member));
+                InputStream in = member.getInputStream();
+                byte[] buffer = new byte[BUFFER_BYTES];
+                for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+                    int length = count;
+                    // While a pod does not read, the agent would not notice that the member has left.
+                    TransferDeadline.within(TransferDeadline.TIME_MAX, () -> {
+                        port.getOutputStream().write(buffer, 0, length);
+                        return buffer;
+                    });
+                }
+            }
+
+            @Override
+            public void close() throws IOException {
+                port.close();
+            }
+        };
     }
 
     private void run(Handler handler, PodWorker pod, Socket socket) throws IOException, InterruptedException {

@@ -25,7 +25,7 @@ import org.xbill.DNS.ReverseMap;
 import org.xbill.DNS.Type;
 
 /// Finds the records that answer a DNS question.
-final class Answers {
+final class Answers implements AnswerSource {
     private static final Name IPV4_ADDRESSES = Name.fromConstantString("in-addr.arpa.");
     private static final Name IPV6_ADDRESSES = Name.fromConstantString("ip6.arpa.");
 
@@ -43,10 +43,8 @@ final class Answers {
                 .toList();
     }
 
-    /// Returns the zone that contains the name, or null if the name is outside of the served
-    /// domains.
-    @Nullable
-    ZoneRecords zone(Name name) {
+    @Override
+    public @Nullable ZoneRecords zone(Name name) {
         for (Name domain : domains) {
             if (name.subdomain(domain)) {
                 // Keep the question's upper and lower case in the domain, because some resolvers check it.
@@ -57,10 +55,8 @@ final class Answers {
         return null;
     }
 
-    /// Returns the answer for a name and a record type.
-    ///
-    /// @param instancesMax the most instances of a service to include
-    DnsAnswer find(Name name, int type, int instancesMax) {
+    @Override
+    public DnsAnswer find(Name name, int type, int instancesMax) {
         if (!directory.isReadable()) {
             return DnsAnswer.REFUSED;
         }

@@ -8,11 +8,13 @@ import java.net.InetSocketAddress;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Flags;
 import org.xbill.DNS.Header;
 import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
 import org.xbill.DNS.OPTRecord;
 import org.xbill.DNS.Opcode;
 import org.xbill.DNS.Rcode;
@@ -41,10 +43,23 @@ public final class DnsResponder {
 
     private static final int QR_BIT = 0x80;
 
-    private final Answers answers;
+    private final AnswerSource answers;
 
     public DnsResponder(DnsDirectory directory, DnsOptions options) {
-        this.answers = new Answers(directory, options);
+        this(new Answers(directory, options));
+    }
+
+    private DnsResponder(AnswerSource answers) {
+        this.answers = answers;
+    }
+
+    /// Returns a responder for the pods of a Kubernetes node, which serves the domain `cluster.local`.
+    ///
+    /// @param records returns the records for a name and a type, or null if the name does not exist.
+    ///     Records of other types are dropped. The records of an alias include those of its target
+    /// @param ttlSeconds how long resolvers may cache that a name does not exist
+    public static DnsResponder ofCluster(BiFunction<Name, Integer, @Nullable List<Record>> records, long ttlSeconds) {
+        return new DnsResponder(new ListedAnswers(records, ttlSeconds));
     }
 
     /// Returns the response, or null if the bytes are not a query.
@@ -187,6 +202,9 @@ public final class DnsResponder {
         Message response = begin(query, answer.rcode());
         if (answer.isAuthoritative()) {
             response.getHeader().setFlag(Flags.AA);
+        }
+        if (answers.offersRecursion()) {
+            response.getHeader().setFlag(Flags.RA);
         }
         if (isTruncated) {
             response.getHeader().setFlag(Flags.TC);

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
@@ -201,8 +202,8 @@ class ContainerNodeTest {
         assertThat(outcome("absent")).contains("ImagePull", "manifest unknown", "Check the name");
         assertThat(failure("invalid", "", "image: 'oci:/etc'")).startsWith("InvalidImageName");
         assertThat(failure("root", "securityContext: {runAsNonRoot: true}", "")).contains("would run as root");
-        assertThat(failure("storage", "", "resources: {limits: {ephemeral-storage: '0'}}"))
-                .contains("cannot enforce");
+        assertThat(failure("storage", "", "resources: {limits: {hugepages-2Mi: '0', memory: 1Gi}}"))
+                .contains("cannot enforce", "limits[hugepages-2Mi]");
         create("typo", "", "command: [typo]", "");
         assertThat(outcome("typo")).contains("StartError", "executable file not found");
 
@@ -240,6 +241,75 @@ class ContainerNodeTest {
                 "{metadata: {name: " + name
                         + "}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}");
         return "{name: data, persistentVolumeClaim: {claimName: " + name + "}}";
+    }
+
+    @Test
+    void aPodThatExceedsALimitOnStorageIsEvictedAndAVolumeInMemoryIsFullAtItsLimit() {
+        String fill = "head -c 2000000 /dev/zero >%s; exec sleep 600";
+        String mount = "volumeMounts: [{name: a, mountPath: /a}]";
+        create("in-root", "", "resources: {limits: {ephemeral-storage: 1Mi}}", fill.formatted("/file"));
+        create("in-volume", "volumes: [{name: a, emptyDir: {sizeLimit: 1Mi}}]", mount, fill.formatted("/a/file"));
+        assertThat(run(
+                        "in-memory",
+                        "volumes: [{name: a, emptyDir: {medium: Memory, sizeLimit: 1Mi}}]",
+                        mount + ", resources: {limits: {ephemeral-storage: 1Mi}}",
+                        "grep ' /a ' /proc/mounts; ! dd if=/dev/zero of=/a/file bs=1M count=2"))
+                .contains("tmpfs", "No space left");
+        assertThat(cluster.await("pods/in-root", "/status/phase", "Failed")
+                        .path("status")
+                        .toString())
+                .contains("Evicted", "Container main exceeded its local ephemeral storage limit");
+        assertThat(cluster.await("pods/in-volume", "/status/phase", "Failed")
+                        .path("status")
+                        .toString())
+                .contains("Evicted", "Usage of EmptyDir volume");
+    }
+
+    @Test
+    void aStoppingPodKeepsItsLimitOnStorage() {
+        create(
+                "lingering",
+                "terminationGracePeriodSeconds: 9999",
+                "resources: {limits: {ephemeral-storage: 1Mi}}",
+                "trap 'head -c 2000000 /dev/zero >/file' TERM; echo ready; while true; do sleep 0.2; done");
+        Polling.await("the trap", NodeCluster.LIMIT, () -> log("lingering").equals("ready"));
+        cluster.ok("DELETE", "pods/lingering", "");
+        cluster.await("pods/lingering", "/reason", "NotFound");
+    }
+
+    @Test
+    void theProxyPassesOnNoRedirectThatLeavesThePod() {
+        create("redirecting", "", "readinessProbe: {tcpSocket: {port: 80}}", """
+                mkdir /cgi-bin
+                cat >/cgi-bin/to <<'END'
+                #!/bin/sh
+                printf 'Status: 307 Moved\\r\\nLocation: %s\\r\\n\\r\\n' "$QUERY_STRING"
+                END
+                chmod +x /cgi-bin/to; exec httpd -f""");
+        cluster.await("pods/redirecting", STATUS + "/ready", "true");
+        String to = "pods/redirecting/proxy/cgi-bin/to?";
+        assertThat(cluster.send("GET", to + "/next", "").headers().firstValue("Location"))
+                .contains(NodeCluster.path("pods/redirecting/proxy/next"));
+        for (String location :
+                List.of("http://192.0.2.1/", "//192.0.2.1/", "/../../../secrets", "%2e%2e/%2e%2e/exec")) {
+            assertThat(cluster.send("GET", to + location, "").statusCode())
+                    .as(location)
+                    .isEqualTo(502);
+        }
+    }
+
+    @Test
+    void aPodGetsItsAliasesAndItsResolverAndReportsItsLastWords() {
+        String script = "cat /etc/hosts /etc/resolv.conf >/dev/termination-log";
+        create("names", """
+                hostAliases: [{ip: 192.0.2.7, hostnames: [seven]}],
+                dnsConfig: {searches: [example.org], options: [{name: ndots, value: '2'}]}""", "", script);
+        assertThat(outcome("names"))
+                .contains(
+                        "Completed",
+                        "192.0.2.7\tseven",
+                        "svc.cluster.local cluster.local example.org\n",
+                        "options ndots:2");
     }
 
     @Test
@@ -451,13 +521,19 @@ class ContainerNodeTest {
               {addresses: [10.88.9.2], hostname: elsewhere, nodeName: z}]
             """).ok("create --validate=false -f -");
         assertThat(kubectl.ok("exec web-0 -- sh -ec", """
-            until grep -q web-1.web /etc/hosts && grep -q near.web /etc/hosts; do sleep 0.1; done
-            grep elsewhere /etc/hosts || true
+            has() { nslookup -type=$1 $2.default.svc.cluster.local | grep -q $3; }
+            until has A web-1.web 'Address.*10.88.0' && has A near.web 10.88.9.1; do sleep 0.1; done
+            has SRV web '80.web-1.web'
+            has A elsewhere.web NXDOMAIN
             hostname -f; hostname -i
             for to in localhost front:8098 web-1.web.default.svc.cluster.local.; do wget -qO- http://$to/; done
             nc $KUBERNETES_SERVICE_HOST $KUBERNETES_SERVICE_PORT -e true
             cat /var/run/secrets/kubernetes.io/serviceaccount/namespace""").lines())
                 .containsExactly("web-0.web.default.svc.cluster.local", own, "web-0", "web-1", "web-1", "default");
+        assertThat(Stream.of("pods/web-0/proxy/", "services/front:8098/proxy/index.html")
+                        .map(path -> cluster.send("GET", path, "").body().strip()))
+                .containsExactly("web-0", "web-1");
+        assertThat(cluster.send("GET", "pods/web-0:81/proxy/", "").body()).contains("Connection refused");
         assertThat(kubectl.input("typed")
                         .run("exec -i web-0 -- sh -c", "cat >&2; exit 3")
                         .failed())

@@ -118,7 +118,12 @@ public final class KubernetesCall {
         return exchange.connectionAttributes().attr(key);
     }
 
-    byte[] body() {
+    /// Returns the query as the client has sent it, without the question mark.
+    public String query() {
+        return query;
+    }
+
+    public byte[] body() {
         return body;
     }
 
@@ -237,7 +242,7 @@ public final class KubernetesCall {
 
     /// Starts a streamed response of unknown length. The stream ends when the handler returns.
     public HttpStream stream(String contentType) {
-        return open(contentType, false);
+        return open(200, contentType, false);
     }
 
     /// Starts a streamed response that waits for changes, such as a watch. Unlike with [#stream],
@@ -248,7 +253,7 @@ public final class KubernetesCall {
     ///     return soon
     public HttpStream follow(String contentType, boolean mayUpgrade, Consumer<HttpStream> atStop) {
         release();
-        HttpStream opened = open(contentType, mayUpgrade);
+        HttpStream opened = open(200, contentType, mayUpgrade);
         calls.endAtStop(opened, () -> atStop.accept(opened));
         return opened;
     }
@@ -263,8 +268,17 @@ public final class KubernetesCall {
         return opened;
     }
 
-    private HttpStream open(String contentType, boolean mayUpgrade) {
-        var head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
+    /// Starts the response of another server, which is cut off when the member stops. As with
+    /// [#follow], the request then no longer counts as in progress.
+    public HttpStream relay(int status, String contentType) {
+        release();
+        HttpStream opened = open(status, contentType, false);
+        calls.endAtStop(opened, opened::abort);
+        return opened;
+    }
+
+    private HttpStream open(int status, String contentType, boolean mayUpgrade) {
+        var head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status));
         head.headers().set(HttpHeaderNames.CONTENT_TYPE, contentType);
         stream = exchange.stream(withHeaders(head), mayUpgrade);
         return stream;

@@ -6,15 +6,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.althing.feature.kubernetes.api.ObjectApi;
+import io.althing.feature.kubernetes.logs.AgentAddress;
 import io.althing.feature.kubernetes.logs.LogCipher;
 import io.althing.feature.kubernetes.object.ApiStatusException;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.util.Base64;
 
 /// Connects a member to the agent that runs a pod. Its methods block.
 ///
@@ -32,21 +30,8 @@ record PodAgent(ObjectApi api, JsonNode pod, String purpose) {
             throw ApiStatusException.badRequest(
                     "pod " + Metadata.name(pod) + " does not have a host assigned; `kubectl describe pod` shows why");
         }
-        InetSocketAddress address = addressOf(api.get(NODES, "", node(), "").join());
-        byte[] key = api.get(SECRETS, LogCipher.NAMESPACE, node(), "")
-                .handle((secret, _) -> Base64.getMimeDecoder()
-                        .decode(
-                                secret == null
-                                        ? ""
-                                        : secret.path("data")
-                                                .path(LogCipher.ENTRY)
-                                                .asText()))
-                .join();
-        if (key.length == 0) {
-            throw unavailable("its agent has not stored its log key in the Secret " + LogCipher.NAMESPACE + "/" + node()
-                    + "; restart the agent");
-        }
-        var connection = new NodeLogConnection(socket, address, key, request);
+        AgentAddress agent = address();
+        var connection = new NodeLogConnection(socket, agent.address(), agent.key(), request);
         byte[] refusal = connection.next();
         if (refusal.length > 0) {
             throw ApiStatusException.badRequest(new String(refusal, UTF_8));
@@ -54,18 +39,15 @@ record PodAgent(ObjectApi api, JsonNode pod, String purpose) {
         return connection;
     }
 
-    private InetSocketAddress addressOf(JsonNode node) {
+    private AgentAddress address() {
+        JsonNode node = api.get(NODES, "", node(), "").join();
+        JsonNode secret = api.get(SECRETS, LogCipher.NAMESPACE, node(), "")
+                .exceptionally(_ -> ObjectJson.object())
+                .join();
         try {
-            String address = ObjectJson.stream(node.at("/status/addresses"))
-                    .filter(each -> each.path("type").asText().equals("InternalIP"))
-                    .map(each -> each.path("address").asText())
-                    .findFirst()
-                    .orElse("");
-            return new InetSocketAddress(
-                    InetAddress.ofLiteral(address),
-                    node.at("/status/daemonEndpoints/kubeletEndpoint/Port").asInt());
-        } catch (IllegalArgumentException _) {
-            throw unavailable("it has no address. Only nodes of `althing agent --node` support this");
+            return AgentAddress.of(node, secret);
+        } catch (IOException e) {
+            throw unavailable(String.valueOf(e.getMessage()));
         }
     }
 

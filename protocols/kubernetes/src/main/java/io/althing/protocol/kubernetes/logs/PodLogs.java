@@ -53,8 +53,10 @@ public record PodLogs(ProtocolContext context, Authorization authorization) {
     /// Copies the log from the agent to the client. It checks the user's permission repeatedly, and
     /// aborts if the permission is lost.
     private void copy(NodeLogConnection connection, KubernetesCall call, AccessRequest access) throws IOException {
-        HttpStream stream =
-                call.flag("follow") ? call.follow("text/plain", false, HttpStream::end) : call.stream("text/plain");
+        String subprotocol = PodSessions.subprotocolOf(call, List.of("binary.k8s.io"));
+        HttpStream stream = !subprotocol.isEmpty()
+                ? call.webSocket(subprotocol)
+                : call.flag("follow") ? call.follow("text/plain", false, HttpStream::end) : call.stream("text/plain");
         while (!stream.closed().isDone()) {
             byte[] text = connection.awaitFrame(CHECK_INTERVAL) ? connection.next() : null;
             authorization.require(call.currentUser(), access);

@@ -57,7 +57,7 @@ public record PodSessions(ProtocolContext context, Authorization authorization) 
             throw ApiStatusException.badRequest(
                     "pod " + path.name() + " does not have a host assigned; `kubectl describe pod` shows why");
         }
-        requireNoAdmission(path.subresource());
+        requireNoAdmission(context, path);
         SessionRequest request = path.subresource().equals("exec") ? execOf(call, pod) : forwardOf(call, pod);
         if (request.bytes().length > LogCipher.TEXT_BYTES_MAX) {
             throw ApiStatusException.badRequest("the command is too long: send it as standard input");
@@ -86,9 +86,10 @@ public record PodSessions(ProtocolContext context, Authorization authorization) 
 
     /// Refuses a session that a webhook or a policy wants to judge. They are not asked about
     /// sessions, so allowing it would bypass them.
-    private void requireNoAdmission(String subresource) {
+    static void requireNoAdmission(ProtocolContext context, ResourcePath path) {
+        String resource = path.plural() + "/" + path.subresource();
         LocalObjects objects = ObjectApis.of(context).local();
-        List<String> patterns = List.of("pods/" + subresource, "pods/*", "*/" + subresource, "*/*");
+        List<String> patterns = List.of(resource, path.plural() + "/*", "*/" + path.subresource(), "*/*");
         objects.resources().stream()
                 .map(Resource::type)
                 .filter(type -> type.group().equals(ADMISSION) && !type.kind().endsWith("Binding"))
@@ -105,7 +106,7 @@ public record PodSessions(ProtocolContext context, Authorization authorization) 
                                 403,
                                 "Forbidden",
                                 "the " + object.path("kind").asText() + " " + Metadata.name(object)
-                                        + " has a rule for CONNECT on pods/" + subresource
+                                        + " has a rule for CONNECT on " + resource
                                         + ", which Althing does not enforce. Remove that rule,"
                                         + " and restrict the access with roles");
                     }
@@ -119,7 +120,7 @@ public record PodSessions(ProtocolContext context, Authorization authorization) 
     /// Returns the chosen subprotocol, or the empty string if there is none. The agent refuses
     /// that, but only after its other checks. After any refusal, kubectl tries again with plain
     /// SPDY and prints only the second error, which must therefore name the same cause.
-    private static String subprotocolOf(KubernetesCall call, List<String> supported) {
+    static String subprotocolOf(KubernetesCall call, List<String> supported) {
         boolean isWebSocket = call.header("Upgrade").equalsIgnoreCase("websocket")
                 && !call.header("Sec-WebSocket-Key").isEmpty();
         return Stream.of(call.header("Sec-WebSocket-Protocol").split(","))
@@ -138,7 +139,10 @@ public record PodSessions(ProtocolContext context, Authorization authorization) 
         return new SessionRequest(
                 Metadata.uid(pod),
                 PodLogs.containerOf(pod, call.parameter("container")),
-                subprotocolOf(call, CHANNELS),
+                subprotocolOf(
+                        call,
+                        Stream.concat(CHANNELS.stream(), Stream.of(SessionRequest.FIRST_CHANNELS))
+                                .toList()),
                 call.parameters("command"),
                 streams,
                 List.of());

@@ -110,8 +110,9 @@ public final class ResourceRoutes {
             }
         }
         if (INTERACTIVE.contains(path.subresource()) && path.group().isEmpty()) {
-            throw StatusResponses.methodNotAllowed("Althing does not serve attach or proxy: use `kubectl "
-                    + "logs`, `kubectl exec` or `kubectl port-forward`");
+            throw StatusResponses.methodNotAllowed(
+                    "Althing serves neither attach nor the proxy of a node: use `kubectl "
+                            + "logs`, `kubectl exec` or `kubectl port-forward`");
         }
         ObjectApi api = apis.forUser(withOrigin(call));
         Resource resource =

@@ -1,6 +1,7 @@
 package io.althing.feature.kubernetes.builtin.validation;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.althing.feature.kubernetes.api.ProcessWarnings;
 import io.althing.feature.kubernetes.builtin.defaults.KindDefaults;
 import io.althing.feature.kubernetes.builtin.field.ObjectField;
 import io.althing.feature.kubernetes.builtin.field.SchemaWalk;
@@ -37,6 +38,7 @@ public final class IgnoredFields {
             "EndpointSlice",
             "Lease",
             "ReplicaSet",
+            "ReplicationController",
             "Deployment",
             "ControllerRevision",
             "StatefulSet",
@@ -55,6 +57,7 @@ public final class IgnoredFields {
             "ValidatingAdmissionPolicy",
             "ValidatingAdmissionPolicyBinding",
             "LimitRange",
+            "ResourceQuota",
             "PriorityClass",
             "PodDisruptionBudget");
 
@@ -71,6 +74,12 @@ public final class IgnoredFields {
     /// The fields that only a node with `--containers` acts on.
     private static final Set<String> FOR_CONTAINERS = Set.of(
             "limits",
+            "medium",
+            "sizeLimit",
+            "sysctls",
+            "dnsPolicy",
+            "dnsConfig",
+            "terminationMessagePath",
             "seccompProfile",
             "readOnlyRootFilesystem",
             "privileged",
@@ -87,7 +96,7 @@ public final class IgnoredFields {
                             + "hostname activeDeadlineSeconds hostNetwork readinessGates enableServiceLinks "
                             + "nodeName nodeSelector affinity tolerations topologySpreadConstraints schedulerName "
                             + "schedulingGates priority priorityClassName overhead securityContext resources "
-                            + "subdomain serviceAccountName automountServiceAccountToken"),
+                            + "subdomain hostAliases serviceAccountName automountServiceAccountToken"),
             fields(
                     "PodSecurityContext",
                     "runAsUser runAsGroup runAsNonRoot fsGroup supplementalGroups supplementalGroupsPolicy"),
@@ -103,7 +112,7 @@ public final class IgnoredFields {
             fields("VolumeMount", "name mountPath subPath subPathExpr readOnly"),
             fields(
                     "Probe",
-                    "exec httpGet tcpSocket initialDelaySeconds timeoutSeconds periodSeconds "
+                    "exec grpc httpGet tcpSocket initialDelaySeconds timeoutSeconds periodSeconds "
                             + "successThreshold failureThreshold"),
             fields("Lifecycle", "postStart preStop"),
             fields("LifecycleHandler", "exec httpGet sleep"),
@@ -198,18 +207,23 @@ public final class IgnoredFields {
     private static String effectOf(String definition, String name) {
         boolean isRefused = REFUSED_BY_NODES.getOrDefault(definition, Set.of()).contains(name);
         if (FOR_CONTAINERS.contains(name) && !definition.equals("ServiceAccount")) {
-            return "nodes without --containers " + (isRefused ? "cannot enforce this" + NOT_RUN : "ignore this");
+            return ProcessWarnings.SUBJECT + " " + (isRefused ? "cannot enforce this" + NOT_RUN : "ignore this");
+        }
+        if (name.equals("seLinuxOptions")) {
+            return NOT_ENFORCED + "this. Nodes with --containers on a machine without SELinux ignore it,"
+                    + " and other nodes run the pods only with --ignore-protections";
         }
         return isRefused ? NOT_ENFORCED + "this" + NOT_RUN : "the field " + NO_EFFECT;
     }
 
     private static void warnOfValues(String definition, ObjectField part, List<String> warnings) {
         if (definition.equals("Container") && !part.get("command").isSet() && isNew(part.get("image"))) {
-            warnings.add(
-                    part.get("image").path() + ": nodes without --containers run no images; for them, set `command`"
-                            + (part.get("args").isSet() ? ", which `kubectl run` does with --command" : ""));
+            warnings.add(part.get("image").path() + ": " + ProcessWarnings.SUBJECT
+                    + " run no images; for them, set `command`"
+                    + (part.get("args").isSet() ? ", which `kubectl run` does with --command" : ""));
         } else if (definition.equals("ServiceSpec") && part.get("type").is("LoadBalancer") && isNew(part.get("type"))) {
-            warnings.add(part.get("type").path() + ": Althing creates no load balancer; use the Service's node ports");
+            warnings.add(part.get("type").path()
+                    + ": the Service gets an address only from nodes whose --load-balancer-ports allow its ports");
         } else if (definition.equals("PodSpec")
                 && part.get("ephemeralContainers").isChanged()) {
             warnings.add(part.get("ephemeralContainers").path() + ": Althing's nodes do not start ephemeral containers,"

@@ -12,14 +12,17 @@ import io.althing.feature.kubernetes.controller.StatusConditions;
 import io.althing.feature.kubernetes.controller.StoredObjects;
 import io.althing.feature.kubernetes.controller.WriteFailures;
 import io.althing.feature.kubernetes.controller.WritePlan;
+import io.althing.feature.kubernetes.object.ApiResource;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.object.ObjectKey;
+import io.althing.feature.kubernetes.state.ObjectTables;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -72,9 +75,12 @@ public final class NamespaceCleaner implements ObjectReconciler {
                     .removeIf(each -> each.asText().equals(FINALIZER));
             return context.api().update(NAMESPACES, finalized, context.options().of("finalize"));
         }
-        var deletions = batches.next(key, category -> !category.isDeleting(), key.name()).stream()
-                .map(this::delete)
-                .toArray(CompletableFuture<?>[]::new);
+        // Pods go first, because a stopping pod may still need its Secrets, its roles and its NetworkPolicies.
+        boolean hasPods = stored.keys(ApiResource.PODS, key.name()).findAny().isPresent();
+        Predicate<ObjectTables.Category> isNext = category -> !category.isDeleting()
+                && (!hasPods || (category.group().isEmpty() && category.plural().equals(ApiResource.PODS.plural())));
+        var deletions =
+                batches.next(key, isNext, key.name()).stream().map(this::delete).toArray(CompletableFuture<?>[]::new);
         if (deletions.length == 0) {
             return report(key, namespace, "");
         }

@@ -63,6 +63,9 @@ final class Adoption {
     }
 
     static LabelSelector selectorOf(JsonNode owner) {
-        return LabelSelector.of(owner.path("spec").path("selector"));
+        JsonNode selector = owner.path("spec").path("selector");
+        return owner.path("kind").asText().equals(ApiResource.REPLICATION_CONTROLLERS.kind())
+                ? LabelSelector.ofLabels(selector)
+                : LabelSelector.of(selector);
     }
 }

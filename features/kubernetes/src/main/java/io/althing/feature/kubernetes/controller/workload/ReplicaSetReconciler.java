@@ -1,6 +1,7 @@
 package io.althing.feature.kubernetes.controller.workload;
 
 import static io.althing.feature.kubernetes.object.ApiResource.PODS;
+import static io.althing.feature.kubernetes.object.ApiResource.REPLICATION_CONTROLLERS;
 import static io.althing.feature.kubernetes.object.ApiResource.REPLICA_SETS;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
@@ -13,6 +14,7 @@ import io.althing.feature.kubernetes.controller.ReconcilerSpec;
 import io.althing.feature.kubernetes.controller.StatusConditions;
 import io.althing.feature.kubernetes.controller.WriteFailures;
 import io.althing.feature.kubernetes.controller.WritePlan;
+import io.althing.feature.kubernetes.object.ApiResource;
 import io.althing.feature.kubernetes.object.LabelSelector;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectKey;
@@ -28,16 +30,24 @@ import org.jspecify.annotations.Nullable;
 /// Creates and deletes pods until a ReplicaSet has the desired number of active pods, and writes
 /// the counts to its status.
 public final class ReplicaSetReconciler implements ObjectReconciler {
-    public static final ReconcilerSpec SPEC =
-            ReconcilerSpec.pausable("replicaset", List.of(REPLICA_SETS, PODS), ReplicaSetReconciler::new);
+    public static final ReconcilerSpec SPEC = ReconcilerSpec.pausable(
+            "replicaset", List.of(REPLICA_SETS, PODS), context -> new ReplicaSetReconciler(context, REPLICA_SETS));
+
+    /// A ReplicationController differs from a ReplicaSet only in the form of its selector.
+    public static final ReconcilerSpec FOR_REPLICATION_CONTROLLERS = ReconcilerSpec.pausable(
+            "replicationcontroller",
+            List.of(REPLICATION_CONTROLLERS, PODS),
+            context -> new ReplicaSetReconciler(context, REPLICATION_CONTROLLERS));
 
     private final ReconcilerContext context;
+    private final ApiResource type;
     private final PodCreator creator;
 
-    private ReplicaSetReconciler(ReconcilerContext context) {
+    private ReplicaSetReconciler(ReconcilerContext context, ApiResource type) {
+        this.type = type;
         this.context = context;
         this.creator = new PodCreator(context);
-        context.limitQueue(() -> context.stored().keys(REPLICA_SETS, null));
+        context.limitQueue(() -> context.stored().keys(type, null));
     }
 
     @Override
@@ -48,10 +58,10 @@ public final class ReplicaSetReconciler implements ObjectReconciler {
     @Override
     public void changed(ObjectKey key, @Nullable ObjectNode old, @Nullable ObjectNode current) {
         if (PODS.isKindOf(key)) {
-            Adoption.enqueueOwners(context, REPLICA_SETS, old, current);
+            Adoption.enqueueOwners(context, type, old, current);
         } else if (current == null) {
             creator.forget(Objects.requireNonNull(old));
-        } else if (REPLICA_SETS.isKindOf(key)
+        } else if (type.isKindOf(key)
                 && (old == null || Metadata.generation(old) != Metadata.generation(current) || !isFailing(current))) {
             // Status updates of a failing set are ignored, so that our own failure report does not cut the back-off
             // short.
@@ -115,7 +125,7 @@ public final class ReplicaSetReconciler implements ObjectReconciler {
                         count, () -> activePods(set), pod -> PodSummary.availableMillis(set, pod, time) <= nowMillis);
         return CompletableFuture.allOf(removed.stream()
                 .map(pod -> context.run(
-                        REPLICA_SETS.keyOf(set),
+                        type.keyOf(set),
                         set,
                         new WritePlan()
                                 .delete(PODS, pod)
@@ -159,6 +169,6 @@ public final class ReplicaSetReconciler implements ObjectReconciler {
         } else if (!isFailing(set)) {
             StatusConditions.set(status, "ReplicaFailure", "True", reason, message, nowMillis);
         }
-        return plan.status(REPLICA_SETS, set, status);
+        return plan.status(type, set, status);
     }
 }

@@ -141,6 +141,13 @@ public final class MemberObjects implements LocalObjects {
                         .map(this::parse));
     }
 
+    /// Returns the revision of an object, or 0 if it does not exist.
+    public long revisionOf(ObjectKey key) {
+        var stored = new StoredKey(key.group(), key.plural(), key.namespace(), key.name());
+        return read(
+                keys -> ObjectVersion.latest(keys, stored) instanceof ObjectVersion version ? version.revision() : 0L);
+    }
+
     private ObjectNode parse(Row<StoredKey, StoredObject> row) {
         return ObjectJson.parseObject(
                 codec().json(new ObjectVersion(row.key(), row.modRevision(), row.value()), row.modRevision()));

@@ -85,6 +85,23 @@ final class DeletionRules {
         return object;
     }
 
+    /// Works like [#mark], and adds the condition by which a Job tells an eviction from a failure of its
+    /// program.
+    static ObjectNode markEvicted(WriteTarget target, JsonNode options) {
+        ObjectNode pod = mark(target, options);
+        if (!Metadata.isDeleting(target.existing())) {
+            pod.withArray("/status/conditions")
+                    .removeIf(each -> each.path("type").asText().equals("DisruptionTarget"))
+                    .addObject()
+                    .put("type", "DisruptionTarget")
+                    .put("status", "True")
+                    .put("reason", "EvictionByEvictionAPI")
+                    .put("message", "Eviction API: evicting")
+                    .put("lastTransitionTime", Timestamps.seconds(target.nowMillis()));
+        }
+        return pod;
+    }
+
     private static long bounded(long seconds) {
         return seconds < 0 ? 1 : Math.min(seconds, Integer.MAX_VALUE);
     }

@@ -5,13 +5,13 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.api.LocalObjects;
 import io.althing.feature.kubernetes.object.ApiResource;
 import io.althing.feature.kubernetes.object.ApiStatusException;
+import io.althing.feature.kubernetes.object.DisruptionRules;
 import io.althing.feature.kubernetes.object.FieldError;
 import io.althing.feature.kubernetes.object.LabelSelector;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.object.Timestamps;
 import io.althing.store.module.ClusterTime;
-import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 
@@ -21,13 +21,6 @@ import java.util.List;
 /// `status.disruptedPods`, with a conditional write. Later evictions do not count that pod as
 /// ready.
 final class DisruptionBudgets {
-    static final ApiResource TYPE =
-            new ApiResource("policy", "v1", "poddisruptionbudgets", "PodDisruptionBudget", true);
-
-    /// How long an entry in `disruptedPods` is valid. If the pod is still ready after this time,
-    /// its eviction has failed, and the pod counts again.
-    private static final Duration ENTRY_LIFE = Duration.ofMinutes(2);
-
     private DisruptionBudgets() {}
 
     /// Returns the budgets that protect a pod. A running pod that is not ready may be about to
@@ -37,9 +30,8 @@ final class DisruptionBudgets {
                 !Metadata.isDeleting(pod) && pod.at("/status/phase").asText().equals("Running");
         return !isReady(pod) && !isRunning
                 ? List.of()
-                : objects.list(TYPE, Metadata.namespace(pod)).stream()
-                        .filter(budget -> budget.path("spec").hasNonNull("selector")
-                                && LabelSelector.of(budget.at("/spec/selector")).selects(pod))
+                : objects.list(ApiResource.DISRUPTION_BUDGETS, Metadata.namespace(pod)).stream()
+                        .filter(budget -> DisruptionRules.selects(budget, pod))
                         .filter(budget -> isReady(pod)
                                 || !budget.at("/spec/unhealthyPodEvictionPolicy")
                                         .asText()
@@ -59,7 +51,6 @@ final class DisruptionBudgets {
         ObjectNode charged = budget.deepCopy();
         ObjectNode entries = charged.withObjectProperty("status").putObject("disruptedPods");
         entries.put(Metadata.name(pod), Timestamps.seconds(nowMillis));
-        long oldMillis = Math.min(nowMillis - ENTRY_LIFE.toMillis(), time.timestampAgo(ENTRY_LIFE.toMillis()));
         long othersReady = 0;
         int selected = 0;
         while (pods.hasNext()) {
@@ -69,17 +60,13 @@ final class DisruptionBudgets {
             if (!isReady(other) || name.equals(Metadata.name(pod))) {
                 continue;
             }
-            JsonNode entry = budget.at("/status/disruptedPods").path(name);
-            long since = Math.max(Metadata.creationMillis(other), oldMillis);
-            if (entry.isTextual() && Timestamps.millis(entry) >= since) {
-                entries.set(name, entry);
+            if (DisruptionRules.isDisrupted(budget, other, time)) {
+                entries.set(name, budget.at("/status/disruptedPods").path(name));
             } else {
                 othersReady++;
             }
         }
-        long needed = spec.hasNonNull("maxUnavailable")
-                ? selected - amount(spec.path("maxUnavailable"), selected)
-                : amount(spec.path("minAvailable"), selected);
+        long needed = DisruptionRules.desiredHealthy(budget, selected);
         if (othersReady < needed) {
             long ready = othersReady + (isReady(pod) ? 1 : 0);
             String why = "The disruption budget " + Metadata.name(budget) + " needs " + needed
@@ -96,13 +83,5 @@ final class DisruptionBudgets {
                 && ObjectJson.stream(pod.at("/status/conditions"))
                         .anyMatch(each -> each.path("type").asText().equals("Ready")
                                 && each.path("status").asText().equals("True"));
-    }
-
-    /// Resolves a value that is a number, or a percentage of `all`. A percentage is rounded up.
-    private static long amount(JsonNode value, int all) {
-        String text = value.asText("");
-        return text.matches("[0-9]{1,3}%")
-                ? Math.ceilDiv(Long.parseLong(text.replace("%", "")) * all, 100)
-                : value.asLong();
     }
 }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.api.ObjectApi.Deleted;
 import io.althing.feature.kubernetes.api.ObjectApi.PatchType;
 import io.althing.feature.kubernetes.api.ObjectApi.Written;
+import io.althing.feature.kubernetes.api.ProcessWarnings;
 import io.althing.feature.kubernetes.api.WriteOptions;
 import io.althing.feature.kubernetes.object.ApiResource;
 import io.althing.feature.kubernetes.object.ApiStatusException;
@@ -13,6 +14,7 @@ import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.object.UserInfo;
 import io.althing.feature.kubernetes.patch.Patches;
+import io.althing.feature.kubernetes.quota.QuotaCharge;
 import io.althing.feature.kubernetes.resource.ObjectWrite;
 import io.althing.feature.kubernetes.resource.ObjectWrite.Operation;
 import io.althing.feature.kubernetes.resource.Resource;
@@ -46,7 +48,8 @@ public record ObjectWriter(ObjectReader reader, WriteCounts counts, UserInfo use
                 options.isDryRun(),
                 options.isForced(),
                 text -> {
-                    if (warned.add(text)) {
+                    if (warned.add(text)
+                            && !(reader.link().isClient() && ProcessWarnings.isNeedless(text, reader.objects()))) {
                         options.warnings().accept(text);
                     }
                 });
@@ -56,9 +59,34 @@ public record ObjectWriter(ObjectReader reader, WriteCounts counts, UserInfo use
                         type,
                         namespace,
                         name,
-                        target -> compute.apply(
-                                new WriteSteps(reader.objects(), reader.link(), counts.quota, user, once, target)))
+                        target -> compute.apply(new WriteSteps(
+                                        reader.objects(), reader.link(), counts.quota, user, once, target))
+                                .thenCompose(
+                                        plan -> chargeQuotas(target, once, plan).thenApply(_ -> plan)))
                 .run();
+    }
+
+    /// Reserves what a planned write adds in each ResourceQuota of its namespace.
+    private CompletableFuture<?> chargeQuotas(WriteTarget written, WriteOptions options, PlannedWrite plan) {
+        var charge =
+                new QuotaCharge(written.resource().storedType(), written.old(), plan.object(), written.nowMillis());
+        // Even a write of the status can add something, because it can revive a pod that has ended.
+        List<String> quotas = plan.isGone() ? List.of() : charge.quotas(reader.objects());
+        Function<WriteSteps, CompletableFuture<PlannedWrite>> reserve =
+                steps -> steps.target().old() instanceof ObjectNode quota
+                        ? steps.store(charge.reserveIn(quota, reader.objects(), reader.objects()::revisionOf))
+                        : CompletableFuture.completedFuture(new PlannedWrite(null, ObjectJson.object(), false, true));
+        CompletableFuture<?> charged = CompletableFuture.completedFuture(plan);
+        // Try all quotas first, so that a rejection by one quota leaves no reservation in another.
+        for (boolean isDryRun : quotas.size() > 1 ? List.of(true, options.isDryRun()) : List.of(options.isDryRun())) {
+            var own = new WriteOptions(
+                    "status", options.fieldManager(), options.fieldValidation(), isDryRun, false, _ -> {});
+            for (String quota : quotas) {
+                charged = charged.thenCompose(
+                        _ -> run(ApiResource.RESOURCE_QUOTAS, written.key().namespace(), quota, own, reserve));
+            }
+        }
+        return charged;
     }
 
     private static Written written(PlannedWrite plan) {
@@ -292,7 +320,7 @@ public record ObjectWriter(ObjectReader reader, WriteCounts counts, UserInfo use
                     DeletionRules.check(steps.target(), deleteOptions);
                     return admitOnly(steps, steps.write(Operation.CREATE, null), sent)
                             .thenCompose(_ -> chargeBudgets(steps.target(), own))
-                            .thenCompose(_ -> steps.store(DeletionRules.mark(steps.target(), deleteOptions)));
+                            .thenCompose(_ -> steps.store(DeletionRules.markEvicted(steps.target(), deleteOptions)));
                 })
                 .thenApply(plan -> new Deleted(plan.object(), plan.isGone()));
     }
@@ -309,8 +337,8 @@ public record ObjectWriter(ObjectReader reader, WriteCounts counts, UserInfo use
                         : CompletableFuture.completedFuture(new PlannedWrite(null, ObjectJson.object(), false, true));
         CompletableFuture<?> charged = CompletableFuture.completedFuture(pod);
         for (ObjectNode budget : budgets) {
-            charged = charged.thenCompose(
-                    _ -> run(DisruptionBudgets.TYPE, Metadata.namespace(pod), Metadata.name(budget), options, charge));
+            charged = charged.thenCompose(_ -> run(
+                    ApiResource.DISRUPTION_BUDGETS, Metadata.namespace(pod), Metadata.name(budget), options, charge));
         }
         return charged;
     }
