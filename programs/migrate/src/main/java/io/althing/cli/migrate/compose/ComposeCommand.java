@@ -105,7 +105,8 @@ public final class ComposeCommand extends CtlCommand {
     private ServiceSelection.Choices choices(ComposeFile file) {
         Stream.concat(kept.get().stream(), declared.get().keySet().stream()).forEach(service -> {
             if (file.definition(service).isEmpty()) {
-                throw CommandFailure.misused(original.get() + " has no service " + service + "; check --keep and --as");
+                throw CommandFailure.misused(original.get() + " has no service " + service + "; --keep and --as accept "
+                        + String.join(", ", file.section("services").keySet()));
             }
         });
         List<String> words =

@@ -384,7 +384,7 @@ class ComposeCommandTest {
             zk: {image: zookeeper}                            | --replace   | has no section `services`
             services: {a: {image: etcd}, a: {image: b}}       | --replace   | repeats the key a
             services: {a: {image: etcd}, althing: {image: b}} | --replace   | already has the service althing
-            services: {a: {image: etcd}}                      | --keep=b    | has no service b
+            services: {a: {image: etcd}}                      | --keep=b    | has no service b; --keep and --as accept a
             services: {a: {image: etcd}}                      | --as=a=mq   | use one of nacos
             services: {a: {image: etcd}}                      | --init=none | does not exist
             """)
