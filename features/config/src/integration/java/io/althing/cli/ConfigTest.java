@@ -51,7 +51,9 @@ class ConfigTest {
         assertThat(ran("config", "list").out()).contains("default/orders/default/default/application");
         assertThat(cliRunner.run("config", "remove", "--app", "orders").err()).contains("use --yes");
         ran("config", "remove", "--app", "orders", "--yes");
-        assertThat(cliRunner.run("config", "get", "--app", "orders").err()).contains("has no release");
+        assertThat(cliRunner.run("config", "get", "--app", "orders").err())
+                .startsWith("althing: the namespace ")
+                .contains("has no release; `config list` shows");
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.althing.client.Althing;
 import io.althing.client.config.ConfigAdmin.Release;
 import io.althing.client.config.ConfigFile;
 import io.althing.client.config.ConfigName;
+import io.althing.client.error.NotFoundException;
 import java.util.List;
 
 /// The base class of the `config` commands that work on one namespace.
@@ -21,10 +22,23 @@ abstract class NamespaceCommand extends ClusterCommand {
     Release current(Althing althing) {
         List<Release> releases = althing.configAdmin().describe(name()).await().releases();
         if (releases.isEmpty()) {
-            throw CommandFailure.failed(
-                    "the namespace " + name() + " has no release; `config list` shows all that you" + " may read");
+            throw noRelease();
         }
         return releases.getFirst();
+    }
+
+    /// Returns the file as a client receives it.
+    ConfigFile read(Althing althing) {
+        try {
+            return althing.configs().read(name()).await();
+        } catch (NotFoundException _) {
+            throw noRelease();
+        }
+    }
+
+    private CommandFailure noRelease() {
+        return CommandFailure.failed(
+                "the namespace " + name() + " has no release; `config list` shows all that you may read");
     }
 
     /// Prints the result of a change.

@@ -27,7 +27,7 @@ final class ReleaseCommands {
     static final class Get extends NamespaceCommand {
         @Override
         protected void execute(Althing althing) {
-            ConfigFile file = althing.configs().read(name()).await();
+            ConfigFile file = read(althing);
             if (commonOptions.isStructured()) {
                 commonOptions.print(Json.of("namespace", name()).withAll(Json.from(file)));
             } else {

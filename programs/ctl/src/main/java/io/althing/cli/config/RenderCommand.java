@@ -36,7 +36,7 @@ final class RenderCommand extends NamespaceCommand {
 
     @Override
     protected void execute(Althing althing) throws IOException {
-        String rendered = render(althing.configs().read(name()).await());
+        String rendered = render(read(althing));
         Path file = to.orNull();
         if (file == null) {
             commonOptions.terminal().out().print(rendered);
