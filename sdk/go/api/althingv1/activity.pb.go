@@ -1655,6 +1655,7 @@ type ActivityUseResponse struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Coverage      *ActivityCoverage      `protobuf:"bytes,1,opt,name=coverage,proto3" json:"coverage,omitempty"`
 	Uses          []*NameUse             `protobuf:"bytes,2,rep,name=uses,proto3" json:"uses,omitempty"`
+	IsRestricted  bool                   `protobuf:"varint,3,opt,name=is_restricted,json=isRestricted,proto3" json:"is_restricted,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1701,6 +1702,13 @@ func (x *ActivityUseResponse) GetUses() []*NameUse {
 		return x.Uses
 	}
 	return nil
+}
+
+func (x *ActivityUseResponse) GetIsRestricted() bool {
+	if x != nil {
+		return x.IsRestricted
+	}
+	return false
 }
 
 type ActivitySpaceRequest struct {
@@ -2506,10 +2514,11 @@ const file_althing_v1_activity_proto_rawDesc = "" +
 	"\tis_prefix\x18\x03 \x01(\bR\bisPrefix\x12#\n" +
 	"\rperiod_millis\x18\x04 \x01(\x03R\fperiodMillis\x12#\n" +
 	"\rwithout_tools\x18\x05 \x01(\bR\fwithoutTools\x12\x14\n" +
-	"\x05limit\x18\x06 \x01(\x05R\x05limit\"x\n" +
+	"\x05limit\x18\x06 \x01(\x05R\x05limit\"\x9d\x01\n" +
 	"\x13ActivityUseResponse\x128\n" +
 	"\bcoverage\x18\x01 \x01(\v2\x1c.althing.v1.ActivityCoverageR\bcoverage\x12'\n" +
-	"\x04uses\x18\x02 \x03(\v2\x13.althing.v1.NameUseR\x04uses\"X\n" +
+	"\x04uses\x18\x02 \x03(\v2\x13.althing.v1.NameUseR\x04uses\x12#\n" +
+	"\ris_restricted\x18\x03 \x01(\bR\fisRestricted\"X\n" +
 	"\x14ActivitySpaceRequest\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x16\n" +
 	"\x06prefix\x18\x02 \x01(\fR\x06prefix\x12\x14\n" +

@@ -68,7 +68,7 @@ export function Use(props: Subject) {
         <>
           <Table
             titles={[t('overview.client'), t('use.how'), t('use.last'), `#${t('use.requests')}`]}
-            none={t(hasGaps(value.coverage) ? 'use.noneKnown' : 'use.none')}
+            none={t(hasGaps(value.coverage) ? 'use.noneKnown' : value.isRestricted ? 'use.noneVisible' : 'use.none')}
             rows={value.uses.filter((each) => !isOwnLook(each)).map((each, i) => <Row key={i} of={each} />)}
           />
           <Coverage of={value.coverage} />

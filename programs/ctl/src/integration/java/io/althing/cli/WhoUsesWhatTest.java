@@ -292,6 +292,43 @@ class WhoUsesWhatTest {
         }
     }
 
+    @Test
+    void useSaysWhenPermissionsLimitItsAnswer() {
+        try (TestCluster cluster = TestCluster.start(1, "--bcrypt-cost=4").enableAuthentication(PASSWORD)) {
+            CliRunner root =
+                    CliRunner.of(cluster).with("ALTHING_PASSWORD", PASSWORD).as("root");
+            out(root, "team add shop");
+            for (String role : List.of("writer", "reader")) {
+                out(root, "user add " + role + ":" + PASSWORD);
+                out(root, "user grant-role " + role + " shop:" + role);
+            }
+            out(root, "put bank/token-42 1");
+            out(root, "put shop/flag 1");
+            CliRunner writer =
+                    CliRunner.of(cluster).with("ALTHING_PASSWORD", PASSWORD).as("writer");
+            CliRunner reader =
+                    CliRunner.of(cluster).with("ALTHING_PASSWORD", PASSWORD).as("reader");
+            String note = "only the names that you may read or write";
+
+            // A used and an unused prefix get the same answer, which reveals nothing.
+            for (String name : List.of("key bank/", "key b", "key unused/", "lock bank/")) {
+                Ran ran = writer.run(("use " + name + " --prefix").split(" "));
+                assertThat(ran.out()).as(name).startsWith("no use is visible to you; the record");
+                assertThat(ran.err()).as(name).contains(note).hasLineCount(1);
+            }
+            assertThat(out(writer, "use key bank/ --prefix -o json")).contains("\"restricted\":true");
+            Ran partial = writer.run("use", "key", "", "--prefix");
+            assertThat(partial.out()).contains("shop/flag").doesNotContain("bank");
+            assertThat(partial.err()).contains(note);
+            assertThat(out(reader, "use key shop/flag"))
+                    .as("a reader does not see root's write")
+                    .startsWith("no use is visible to you");
+
+            assertThat(out(writer, "use key shop/unused")).startsWith("no client has used it");
+            assertThat(out(root, "use key unused/ --prefix")).startsWith("no client has used it");
+        }
+    }
+
     private static Althing logIn(TestCluster cluster, String user, String application) {
         return cluster.connect(AlthingOptions.defaults().login(user, PASSWORD).application(application));
     }

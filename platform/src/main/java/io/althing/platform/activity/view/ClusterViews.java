@@ -157,16 +157,20 @@ public final class ClusterViews {
         int limit = UseView.limitOf(request);
         var _ = ViewMessages.fromMillis(0, request.getPeriodMillis());
         NameKind kind = known(rules, request.getKind()).kind();
+        Bytes name = ByteStrings.toBytes(request.getName());
         Runnable check = () -> {
-            Bytes name = ByteStrings.toBytes(request.getName());
             if (!request.getIsPrefix() && !new ViewFilter(member.store(), caller, rules).mayUse(kind, name)) {
                 throw RequestErrors.of(CommandResult.Failure.PERMISSION_DENIED);
             }
         };
         return gather(caller, MemberActivityQuery.newBuilder().setUse(request), check, (all, coverage) -> {
             List<NameUse> uses = UseView.sum(usesOf(all), limit, coverage);
+            var filter = new ViewFilter(member.store(), caller, rules);
+            // This must not depend on the hidden uses, or it would reveal that they exist.
+            boolean isRestricted = request.getIsPrefix() ? !filter.isRoot() : !filter.mayWrite(kind, name);
             return ActivityUseResponse.newBuilder()
                     .addAllUses(uses)
+                    .setIsRestricted(isRestricted)
                     .setCoverage(finished(coverage))
                     .build();
         });

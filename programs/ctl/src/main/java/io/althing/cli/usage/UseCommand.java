@@ -73,12 +73,18 @@ public final class UseCommand extends CtlCommand {
                         .map(use -> ViewText.json(use).with("client", ViewText.json(use.getClient())));
                 commonOptions.print(Json.of("uses", uses.toList())
                         .with("claims", claims)
+                        .with("restricted", view.getIsRestricted())
                         .with("coverage", ViewText.json(view.getCoverage())));
             } else {
                 print(view, claims);
                 if (view.getUsesCount() == 0 && claims.isEmpty()) {
                     suggestOtherKinds(althing, request);
                 }
+            }
+            if (view.getIsRestricted()) {
+                commonOptions.printNote("this answer covers only the names that you may read or write. For a name"
+                        + " that you may only read, it has only your own clients and those of your teams."
+                        + " Root sees all uses");
             }
             return ViewText.finish(commonOptions, view.getCoverage());
         } catch (AccessDeniedException _) {
@@ -96,7 +102,9 @@ public final class UseCommand extends CtlCommand {
             // This call fails with the reason.
             return althing.call(ActivityGrpc.getUseMethod(), request).await();
         }
-        var all = ActivityUseResponse.newBuilder();
+        boolean hasRefusedKind = views.size() < 1 + KEY_KINDS.size();
+        var all = ActivityUseResponse.newBuilder()
+                .setIsRestricted(hasRefusedKind || views.stream().anyMatch(ActivityUseResponse::getIsRestricted));
         for (ActivityUseResponse view : views) {
             view.getUsesList().stream()
                     .filter(use -> use.getType() == NameUse.Type.HOLD
@@ -195,6 +203,13 @@ public final class UseCommand extends CtlCommand {
                 .with("host", claim.getClient().getHost());
     }
 
+    private static String describeNoUse(ActivityUseResponse view) {
+        if (!view.getCoverage().getIsComplete()) {
+            return "no use is known";
+        }
+        return view.getIsRestricted() ? "no use is visible to you" : "no client has used it";
+    }
+
     private void print(ActivityUseResponse view, List<Json> claims) {
         ActivityCoverage coverage = view.getCoverage();
         if (view.getUsesCount() > 0) {
@@ -213,8 +228,8 @@ public final class UseCommand extends CtlCommand {
                     .fields("user", "address", "protocol", "library")
                     .print();
         } else if (claims.isEmpty()) {
-            commonOptions.print((coverage.getIsComplete() ? "no client has used it" : "no use is known")
-                    + (since.get().isEmpty() ? "" : " in this period") + "; " + ViewText.reach(coverage));
+            commonOptions.print(describeNoUse(view) + (since.get().isEmpty() ? "" : " in this period") + "; "
+                    + ViewText.reach(coverage));
             return;
         }
         if (!claims.isEmpty()) {
