@@ -13,6 +13,10 @@ import java.util.Deque;
 /// When the heap has grown and the load has dropped, the member empties its caches and shrinks the
 /// heap. The collector's options are changed only meanwhile, so a busy member keeps its large heap,
 /// and an idle member runs no extra collections.
+///
+/// A member that still serves requests keeps a *working heap* that suits its load, and returns the
+/// rest when it becomes idle. In a heap that is barely larger than its data, G1 collects often, and
+/// starts a concurrent cycle with two more pauses at most collections.
 final class MemoryReturn {
     static final long CHECK_SECONDS = 5;
 
@@ -39,6 +43,16 @@ final class MemoryReturn {
     /// A lower peak is no burst.
     private static final long BURST_BYTES_MIN = CHECK_SECONDS * (16 << 20);
 
+    /// A working heap is small enough at this size, plus the allocations of [#WORKING_CHECKS] checks.
+    private static final long WORKING_BYTES_MIN = 128 << 20;
+
+    private static final int WORKING_CHECKS = 4;
+
+    /// The free part of a working heap. G1 starts concurrent cycles when 45 % of the heap are in use.
+    private static final String WORKING_FREE_PERCENT = "60";
+
+    private static final String IDLE_FREE_PERCENT = "30";
+
     private static final long FULL_COLLECTION_BYTES_MAX = 512 << 20;
 
     private final Runnable releaseCaches;
@@ -49,6 +63,9 @@ final class MemoryReturn {
     private long smallestHeapBytes;
     private int stalledChecks;
 
+    /// Whether the last shrinking has left a working heap.
+    private boolean awaitsIdleness;
+
     MemoryReturn(Runnable releaseCaches) {
         this.releaseCaches = releaseCaches;
     }
@@ -57,35 +74,50 @@ final class MemoryReturn {
         long recentBytes = allocatedBytes() - allocatedBytes;
         allocatedBytes += recentBytes;
         peakBytes = Math.max(peakBytes, recentBytes);
-        boolean isQuiet = recentBytes <= Math.min(peakBytes / QUIET_PART, QUIET_BYTES_MAX);
-        boolean hasBurst = quietChecks > 0 || (peakBytes >= BURST_BYTES_MIN && hasHeapGrown());
-        quietChecks = isQuiet && hasBurst ? quietChecks + 1 : 0;
-        if (quietChecks == QUIET_CHECKS) {
-            releaseCaches.run();
-            smallestHeapBytes = heapBytes();
-            stalledChecks = 0;
-            shrinkHeap();
-        } else if (quietChecks > QUIET_CHECKS && (hasStalled() || quietChecks == QUIET_CHECKS + SHRINK_CHECKS)) {
-            peakBytes = 0;
-            quietChecks = 0;
-        }
-        while (quietChecks == 0 && !optionResets.isEmpty()) {
+        boolean isIdle = recentBytes <= IDLE_BYTES_MAX;
+        boolean hasDropped =
+                peakBytes >= BURST_BYTES_MIN && recentBytes <= Math.min(peakBytes / QUIET_PART, QUIET_BYTES_MAX);
+        boolean isQuiet = hasDropped || (awaitsIdleness && isIdle);
+        quietChecks = isQuiet && (quietChecks > 0 || hasHeapGrown()) ? quietChecks + 1 : 0;
+        while (!optionResets.isEmpty()) {
             optionResets.pop().run();
         }
+        if (quietChecks >= QUIET_CHECKS) {
+            shrinkTowards(isIdle ? 0 : WORKING_BYTES_MIN + WORKING_CHECKS * recentBytes);
+        }
         // Also under load, because the free pages of the allocator count towards a container's limit.
-        if (quietChecks > 0 || recentBytes > IDLE_BYTES_MAX) {
+        if (quietChecks > 0 || !isIdle) {
             NativeMemory.trim();
         }
     }
 
-    /// G1 collects concurrently, because a full collection of a large heap could outlast the election
-    /// timeout. The interval is short, because each young collection restarts it.
-    private void shrinkHeap() {
+    /// Begins, continues or ends the shrinking.
+    ///
+    /// @param workingBytes the size at which a working heap is small enough, or 0 if the member is idle
+    private void shrinkTowards(long workingBytes) {
+        boolean isFirst = quietChecks == QUIET_CHECKS;
+        if (isFirst) {
+            releaseCaches.run();
+            smallestHeapBytes = heapBytes();
+            stalledChecks = 0;
+        }
+        long totalBytes = Runtime.getRuntime().totalMemory();
+        if (totalBytes - totalBytes / GAIN_PART <= workingBytes
+                || (!isFirst && hasStalled())
+                || quietChecks == QUIET_CHECKS + SHRINK_CHECKS) {
+            peakBytes = 0;
+            quietChecks = 0;
+            awaitsIdleness = workingBytes > 0;
+            return;
+        }
         setOption("MinHeapFreeRatio", "10");
-        setOption("MaxHeapFreeRatio", "30");
+        setOption("MaxHeapFreeRatio", workingBytes == 0 ? IDLE_FREE_PERCENT : WORKING_FREE_PERCENT);
+        // G1 collects concurrently, because a full collection of a large heap could outlast the election timeout.
+        // The interval is short, because each young collection restarts it.
         setOption("G1PeriodicGCInterval", "3000");
-        if (options().getVMOption("UseSerialGC").getValue().equals("true")
-                && Runtime.getRuntime().totalMemory() <= FULL_COLLECTION_BYTES_MAX) {
+        if (isFirst
+                && options().getVMOption("UseSerialGC").getValue().equals("true")
+                && totalBytes <= FULL_COLLECTION_BYTES_MAX) {
             System.gc();
         }
     }

@@ -7,6 +7,7 @@ import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -36,10 +37,14 @@ class MemoryReturnTest {
             }
             // The periodic collections must end well before their time limit, because they gain nothing more.
             load(Runtime.getRuntime().totalMemory() > 64 << 20 ? "large" : "small", 0, MemoryReturn.SHRINK_CHECKS - 1);
+            printInterval();
+            load("idle", 0, 50);
+        }
+
+        private static void printInterval() {
             var options = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
             System.out.print(
-                    "interval=" + options.getVMOption("G1PeriodicGCInterval").getValue());
-            load(" idle", 0, 50);
+                    "interval=" + options.getVMOption("G1PeriodicGCInterval").getValue() + " ");
         }
 
         private static void load(String name, int megabytesPerCheck, int checks) {
@@ -51,6 +56,28 @@ class MemoryReturnTest {
                 MEMORY.check();
             }
         }
+    }
+
+    /// Goes on serving after a burst, at a rate for which even the largest heap is small enough.
+    static final class ServingProgram {
+        public static void main(String[] arguments) {
+            for (int i = 0; i < 1_000; i++) {
+                BurstProgram.CACHE.add(new byte[100_000]);
+            }
+            BurstProgram.load("busy", 500, 1);
+            BurstProgram.load("serving", 100, MemoryReturn.QUIET_CHECKS);
+            BurstProgram.printInterval();
+            BurstProgram.load("serving", 100, MemoryReturn.QUIET_CHECKS + 1);
+            BurstProgram.load("idle", 0, MemoryReturn.QUIET_CHECKS);
+            BurstProgram.printInterval();
+        }
+    }
+
+    @Test
+    @Timeout(60)
+    void aMemberThatStillServesKeepsItsWorkingHeapUntilItIsIdle() throws Exception {
+        assertThat(HeapGrowthTest.outputOf(ServingProgram.class, "-XX:+UseG1GC"))
+                .isEqualTo("busy serving released interval=0 serving idle released interval=3000 ");
     }
 
     @ParameterizedTest
