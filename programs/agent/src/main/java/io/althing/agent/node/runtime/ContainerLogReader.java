@@ -26,6 +26,7 @@ public final class ContainerLogReader {
     private final byte[] since;
     private long bytesLeft;
     private long linesToSkip;
+    private long linesLeft;
     private boolean isAtLineStart = true;
 
     private interface Lines {
@@ -40,6 +41,8 @@ public final class ContainerLogReader {
                 .format(Instant.ofEpochMilli(request.sinceMillis()))
                 .getBytes(StandardCharsets.UTF_8);
         this.bytesLeft = request.limitBytes();
+        // The log can grow between the pass that counts its lines and the pass that sends them.
+        this.linesLeft = request.follows() ? Long.MAX_VALUE : request.tailLines();
     }
 
     /// Makes [#sendTo] return soon. Any thread may call it.
@@ -63,11 +66,12 @@ public final class ContainerLogReader {
     private void send(byte[] line, OutputStream out) throws IOException {
         if (linesToSkip > 0) {
             linesToSkip -= isComplete(line) ? 1 : 0;
-        } else if (Arrays.compare(line, 0, since.length, since, 0, since.length) >= 0) {
+        } else if (linesLeft > 0 && Arrays.compare(line, 0, since.length, since, 0, since.length) >= 0) {
             if (request.hasTimestamps() && isAtLineStart) {
                 write(out, line, 0, ContainerLog.TIME_LENGTH + 1);
             }
             isAtLineStart = isComplete(line);
+            linesLeft -= isAtLineStart ? 1 : 0;
             write(out, line, TEXT_START, line.length - TEXT_START - (isAtLineStart ? 0 : 1));
         }
     }

@@ -13,6 +13,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.Pipe;
 import java.nio.file.Path;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -53,6 +54,25 @@ class ContainerLogTest {
         assertThat(read(log, false, System.currentTimeMillis() + 60_000, ALL, ALL))
                 .isEmpty();
         assertThat(read(log, true, 0, 2, ALL)).matches("\\S{29}Z é+\n\\S{29}Z last\n");
+    }
+
+    @Test
+    void aTailHasNoMoreLinesThanAskedForWhileTheLogGrows() throws Exception {
+        ContainerLog log = logOf(1 << 20, 0, "one\ntwo\n");
+        var hasGrown = new AtomicBoolean();
+        var out = new ByteArrayOutputStream() {
+            /// The reader first flushes when it has counted the lines.
+            @Override
+            public void flush() {
+                if (!hasGrown.getAndSet(true)) {
+                    log.write(0, new ByteArrayInputStream("one\ntwo\nthree\n".getBytes(UTF_8)));
+                }
+            }
+        };
+
+        new ContainerLogReader(log, 0, new LogRequest("", "", false, false, false, 0, 1, ALL)).sendTo(out);
+
+        assertThat(out.toString(UTF_8)).hasLineCount(1);
     }
 
     @Test
