@@ -326,6 +326,10 @@ class WhoUsesWhatTest {
 
             assertThat(out(writer, "use key shop/unused")).startsWith("no client has used it");
             assertThat(out(root, "use key unused/ --prefix")).startsWith("no client has used it");
+
+            assertThat(writer.run("del", "shop/unused/", "--prefix", "--yes").err())
+                    .contains("your permissions can hide");
+            assertThat(writer.run("del", "shop/unused").err()).doesNotContain("warning");
         }
     }
 

@@ -76,7 +76,7 @@ public final class UseWarning {
         try {
             ActivityUseResponse view =
                     althing.call(ActivityGrpc.getUseMethod(), request).await();
-            return view.getUsesCount() == 0 ? describeGaps(what, view.getCoverage()) : describeUses(what, view);
+            return view.getUsesCount() == 0 ? describeGaps(what, view) : describeUses(what, view);
         } catch (AccessDeniedException _) {
             // The deletion itself reports the missing permission.
             return List.of();
@@ -85,8 +85,12 @@ public final class UseWarning {
         }
     }
 
-    private static List<String> describeGaps(String what, ActivityCoverage coverage) {
+    private static List<String> describeGaps(String what, ActivityUseResponse view) {
+        ActivityCoverage coverage = view.getCoverage();
         List<String> lines = new ArrayList<>();
+        if (view.getIsRestricted()) {
+            lines.add("warning: " + what + " may be in use; your permissions can hide the clients of other users");
+        }
         ViewText.gaps(coverage).forEach(gap -> lines.add("warning: " + what + " may be in use; the check is " + gap));
         if (!coverage.getIsSinceCreation() && coverage.getNowMillis() - coverage.getSinceMillis() < RECENT.toMillis()) {
             lines.add("warning: the check for recent use covers less than 24 hours: " + ViewText.reach(coverage));
