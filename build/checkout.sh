@@ -20,7 +20,8 @@ commands_of_checkout() {
   release [--url URL] [--sign KEY] [--inputs DIR]   build the archives with a Java runtime, the container images and the
                                              bundle for Maven Central from the last commit; it publishes nothing
   release --only image                       build only the container image for this machine
-  evidence [CAMPAIGN ...]                    run the judges and campaigns that have no result for the last commit's code
+  evidence [CAMPAIGN ...]                    run the campaigns that a release requires, unless they have a result for this code
+  evidence --nightly [CAMPAIGN ...]          run the longer campaigns
   evidence --status [CAMPAIGN ...]           only print the results, and write them into reliability.md
   install                                    install the SDK, the test kits and the Spring Boot starter into the local Maven
                                              repository, for programs that depend on them

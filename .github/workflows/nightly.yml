@@ -1,4 +1,4 @@
-# Runs what takes too long for each push: the tests with the tag `thorough`, and the longer variants of all tests.
+# Runs what takes too long for each push: the tests with the tag `thorough`, and the longer campaigns.
 # To run a part locally, call its command.
 name: Nightly
 
@@ -13,12 +13,10 @@ permissions:
 jobs:
   thorough:
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ matrix.level == '--thorough' && 60 || 150 }}
+    timeout-minutes: 60
     strategy:
       fail-fast: false
       matrix:
-        # The second level runs all tests with twice the random cases, and with the clients that must be downloaded.
-        level: ['--thorough', '-Dalthing.effort=2']
         # Each part names the folders whose tests it runs. TaggedTestsTest fails if a test is in no part.
         folders:
           - core examples features formats platform programs
@@ -65,12 +63,12 @@ jobs:
           init-shell: none
       - name: Allow user namespaces, which ReachabilityTest needs and Ubuntu restricts
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
-      - run: .ci/run ${{ matrix.level }} ${{ matrix.folders }}
+      - run: .ci/run --thorough ${{ matrix.folders }}
       - name: Run the tests of containers, which need root
-        if: contains(matrix.folders, 'kubernetes') && matrix.level == '--thorough'
+        if: contains(matrix.folders, 'kubernetes')
         run: sudo -E env "PATH=$PATH" .ci/run --only ContainerNodeTest,PodConfinementTest,ContainerdDefaultsTest
       - name: Run the tests of memory limits, which need root
-        if: matrix.folders == 'verification/acceptance' && matrix.level == '--thorough'
+        if: matrix.folders == 'verification/acceptance'
         run: sudo -E env "PATH=$PATH" .ci/run --only ContainerMemoryTest
       - name: Keep the test reports of a failed run
         if: failure()
@@ -83,14 +81,15 @@ jobs:
             verification/integration/target/upgrade/*/*.log
           retention-days: 14
 
-  # The image of a release runs in containers, which need root. The job above skips these tests.
-  containers:
+  # The longer campaigns of verification/evidence/parts.txt. The artifact has the new lines for results.txt.
+  campaigns:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 330
     strategy:
       fail-fast: false
       matrix:
-        test: [ChartOnNodeTest, ChartOnKubeletTest, ComposeOnEnginesTest, ConformanceTest, ImageOnEnginesTest]
+        campaign: [soak, seeds, mutants, simulations, fuzzers, etcd-validator, porcupine, chaos, clients, efforts,
+          engines, kubernetes-storage, suites, originals]
     steps:
       - uses: actions/checkout@v5
         with:
@@ -100,36 +99,21 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: '25'
-          cache: maven
-      - uses: mamba-org/setup-micromamba@v2
-        with:
-          init-shell: none
-      - uses: actions/setup-go@v6
-        if: matrix.test == 'ConformanceTest'
-        with:
-          go-version-file: protocols/kubernetes/src/integration/go/go.mod
-          cache-dependency-path: protocols/kubernetes/src/integration/go/go.sum
-      - run: sudo apt-get update -qq && sudo apt-get install -y -qq mmdebstrap debian-archive-keyring
-      - run: sudo git config --system safe.directory '*'
-      - run: sudo -E env "PATH=$PATH" .ci/run --thorough --only ${{ matrix.test }}
-
-  # The servers of Nacos and Apollo are in no package registry, so the job above skips these comparisons.
-  configuration-servers:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 60
-    steps:
-      - uses: actions/checkout@v5
-        with:
-          persist-credentials: false
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
           java-version: |
             17
             25
           cache: maven
-      - name: Download the releases
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: verification/acceptance/src/test/go/go.mod
+          cache-dependency-path: '**/go.sum'
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - run: sudo git config --system safe.directory '*'
+      - run: sudo -E env "PATH=$PATH" .ci/run --thorough -DskipTests
+      - name: Download the servers of Nacos and Apollo, which are in no package registry
+        if: matrix.campaign == 'originals'
         working-directory: ${{ runner.temp }}
         env:
           GH_TOKEN: ${{ github.token }}
@@ -146,23 +130,44 @@ jobs:
           APOLLO_PORTAL_JAR=$PWD/apollo-portal-2.4.0.jar
           APOLLO_H2_SCHEMAS=$PWD/apollo-2.4.0/scripts/sql/profiles/h2-default
           END
-      - run: ./althing test --only NacosDifferentialTest
-      - run: ./althing test --only ApolloDifferentialTest
+      - name: Run the campaign as root, which some faults and the containers need
+        run: sudo -E env "PATH=$PATH" ./althing evidence --nightly ${{ matrix.campaign }}
+      - if: always()
+        run: git diff verification/evidence/results.txt | sed -n 's/^+\([a-z]\)/\1/p' >records.txt
+      - uses: actions/upload-artifact@v4
+        if: always()
+        with:
+          name: evidence-${{ matrix.campaign }}
+          path: |
+            records.txt
+            target/evidence/**/output.log
+          retention-days: 30
 
-  # This search measures processor time, so it needs the optimising JIT compiler and a machine of its own.
-  apply-costs:
+  # The image of a release runs in containers, which need root. The first job skips these tests.
+  containers:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        test: [ChartOnKubeletTest, ComposeOnEnginesTest]
     steps:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+          # The tests of an upgrade build the last release from its commit.
+          fetch-depth: 0
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
           java-version: '25'
           cache: maven
-      - run: ./althing fuzz --only apply
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - run: sudo apt-get update -qq && sudo apt-get install -y -qq mmdebstrap debian-archive-keyring
+      - run: sudo git config --system safe.directory '*'
+      - run: sudo -E env "PATH=$PATH" .ci/run --thorough --only ${{ matrix.test }}
 
   # A push analyses only the files that have changed. A change can also cause a finding in a file that uses it.
   analysis:

@@ -41,15 +41,32 @@ class TaggedTestsTest {
     }
 
     @Test
-    void theNightlyWorkflowRunsThoroughTestsAndLongerVariants() {
-        assertThat(NIGHTLY)
-                .content()
-                .contains(
-                        "level: ['--thorough', '-Dalthing.effort=2']",
-                        "run: .ci/run ${{ matrix.level }} ${{ matrix.folders }}");
+    void theNightlyWorkflowRunsThoroughTests() {
+        assertThat(NIGHTLY).content().contains("run: .ci/run --thorough ${{ matrix.folders }}");
     }
 
-    /// Any test can have a longer variant through a class that it uses, so this checks all of them.
+    /// No level of the tests sets an effort, so only a campaign can run what needs one.
+    @Test
+    void eachTestThatNeedsAnEffortIsInACampaign() throws IOException {
+        Pattern needsEffort = Pattern.compile("althing\\.effort\", 1\\) > 1|DownloadedClient\\.assumeAllowed");
+        String parts = Files.readString(CHECKOUT.resolve("verification/evidence/parts.txt"));
+        List<String> names = new ArrayList<>();
+        for (MavenModule module : MavenModules.of(CHECKOUT).all()) {
+            for (Path file : MavenModulesTest.testFiles(CHECKOUT, module)) {
+                String name = file.getFileName().toString();
+                if (name.endsWith("Test.java")
+                        && needsEffort.matcher(Files.readString(file)).find()) {
+                    names.add(name.replace(".java", ""));
+                }
+            }
+        }
+        assertThat(names)
+                .isNotEmpty()
+                .allSatisfy(name -> assertThat(parts)
+                        .withFailMessage("add %s to a part in verification/evidence/parts.txt", name)
+                        .containsPattern("\\b" + name + "\\b"));
+    }
+
     @Test
     void eachTestIsInExactlyOnePartOfTheNightlyWorkflow() throws IOException {
         List<String> folders = Files.readAllLines(NIGHTLY).stream()

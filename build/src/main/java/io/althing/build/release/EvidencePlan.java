@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,30 +14,36 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// The content of [#FILE], which also describes its format.
-record EvidencePlan(List<Part> parts, List<Count> counts) {
+///
+/// @param shared the modules in which a small fix needs only a pass of [#SLICES]
+/// @param critical the modules to which that never applies, even if they are inside a shared one
+record EvidencePlan(List<Part> parts, List<Count> counts, ModulePaths shared, ModulePaths critical) {
     static final String FILE = "verification/evidence/parts.txt";
+
+    /// The name of the part that runs the short slices of all judges.
+    static final String SLICES = "slices";
+
+    /// Some modules, given as the beginnings of the paths of their files.
+    record ModulePaths(List<String> prefixes) {
+        static final ModulePaths ALL = new ModulePaths(List.of(""));
+
+        boolean contains(String path) {
+            return prefixes.stream().anyMatch(path::startsWith);
+        }
+    }
 
     /// One command of a campaign.
     ///
-    /// @param needs the programs and the `$VARIABLES` without which the command cannot run, and each
-    ///     `!folder/` whose code it does not load
-    record Part(String name, List<String> needs, String command) {
+    /// @param isRequired whether a release needs a pass. The other parts run every night.
+    /// @param modules the code that the result depends on
+    /// @param needs the programs and the `$VARIABLES` without which the command cannot run
+    record Part(String name, boolean isRequired, ModulePaths modules, List<String> needs, String command) {
         String campaign() {
             return name.replaceFirst("/.*", "");
         }
 
-        boolean isSelectedBy(String word) {
-            return name.equals(word) || campaign().equals(word);
-        }
-
-        boolean ignores(String path) {
-            return needs.stream().anyMatch(("!" + path)::startsWith);
-        }
-
         List<String> missing() {
-            return needs.stream()
-                    .filter(need -> !need.startsWith("!") && !isPresent(need))
-                    .toList();
+            return needs.stream().filter(need -> !isPresent(need)).toList();
         }
 
         private static boolean isPresent(String need) {
@@ -50,19 +57,79 @@ record EvidencePlan(List<Part> parts, List<Count> counts) {
     record Count(String name, Pattern pattern) {}
 
     static EvidencePlan read(Path checkout) throws IOException {
-        var plan = new EvidencePlan(new ArrayList<>(), new ArrayList<>());
+        List<Part> parts = new ArrayList<>();
+        List<Count> counts = new ArrayList<>();
+        Map<String, List<String>> named = new HashMap<>(Map.of("shared", List.of(), "critical", List.of()));
         for (String line : Files.readAllLines(checkout.resolve(FILE))) {
             String[] sides = line.split(" = ", 2);
             List<String> words = List.of(sides[0].split(" +"));
-            if (line.matches("part [a-z\\d/-]+ .*= .+")) {
-                plan.parts.add(new Part(words.get(1), words.subList(2, words.size()), sides[1]));
+            if (line.matches("(required|nightly) [a-z\\d/-]+ .*= .+")) {
+                parts.add(part(words, sides[1], named));
+            } else if (line.matches("modules [a-z]+ = .+")) {
+                named.put(words.get(1), expand(List.of(sides[1].split(" +")), named));
             } else if (line.matches("count [a-z ]+ = .+")) {
-                plan.counts.add(new Count(sides[0].replaceFirst("count ", ""), Pattern.compile(sides[1])));
+                counts.add(new Count(sides[0].replaceFirst("count ", ""), Pattern.compile(sides[1])));
             } else if (!line.isBlank() && !line.startsWith("#")) {
-                throw new IOException(FILE + " has a line that is neither a part nor a count: " + line);
+                throw new IOException(FILE + " has a line of an unknown kind: " + line);
             }
         }
-        return plan;
+        return new EvidencePlan(
+                parts,
+                counts,
+                new ModulePaths(expand(List.of("@shared"), named)),
+                new ModulePaths(expand(List.of("@critical"), named)));
+    }
+
+    private static Part part(List<String> words, String command, Map<String, List<String>> named) throws IOException {
+        List<String> modules = new ArrayList<>();
+        List<String> needs = new ArrayList<>();
+        for (String word : words.subList(2, words.size())) {
+            (word.startsWith("@") || word.contains("/") ? modules : needs).add(word);
+        }
+        return new Part(
+                words.get(1),
+                words.getFirst().equals("required"),
+                modules.isEmpty() ? ModulePaths.ALL : new ModulePaths(expand(modules, named)),
+                needs,
+                command);
+    }
+
+    /// Replaces each `@NAME` by its paths.
+    private static List<String> expand(List<String> words, Map<String, List<String>> named) throws IOException {
+        List<String> paths = new ArrayList<>();
+        for (String word : words) {
+            List<String> expanded = word.startsWith("@") ? named.get(word.substring(1)) : List.of(word);
+            if (expanded == null) {
+                throw new IOException(FILE + " uses " + word + " before a line has named these modules.");
+            }
+            paths.addAll(expanded);
+        }
+        return paths;
+    }
+
+    /// Returns the required parts, or the nightly ones.
+    List<Part> parts(boolean areRequired) {
+        return parts.stream().filter(part -> part.isRequired == areRequired).toList();
+    }
+
+    /// Returns the parts that a user has asked for. The name of a part selects it whatever its kind is.
+    ///
+    /// @param names the names of campaigns and parts, or none for all parts of the kind
+    List<Part> select(List<String> names, boolean areRequired) throws IOException {
+        List<Part> selected = new ArrayList<>();
+        for (String name : names) {
+            List<Part> found = parts.stream()
+                    .filter(part -> part.name.equals(name)
+                            || (part.isRequired == areRequired
+                                    && part.campaign().equals(name)))
+                    .toList();
+            if (found.isEmpty()) {
+                throw new IOException("'%s' is no part, and no campaign with %s parts. %s lists them."
+                        .formatted(name, areRequired ? "required" : "nightly", FILE));
+            }
+            selected.addAll(found);
+        }
+        return names.isEmpty() ? parts(areRequired) : selected;
     }
 
     /// Returns the counts in the output of a part, without those that are 0.

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 /// One attempt to run a part. It is stored as a line with these fields, separated by ` | `.
 ///
 /// @param code a hash of the commit's files without the docs, tools, judges and tests
-/// @param note why the part has not run, the cause of its failure, or the earlier commit on which it ran
+/// @param note why the part has not run, the cause of its failure, or why its pass was carried over
 record EvidenceRecord(
         String part,
         String began,
@@ -22,6 +22,7 @@ record EvidenceRecord(
         String command,
         String note) {
     static final String UNEXPLAINED = "not explained";
+    private static final String CARRIED_OVER = "carried over from ";
 
     enum Outcome {
         PASSED,
@@ -87,9 +88,14 @@ record EvidenceRecord(
         return new EvidenceRecord(part, began, commit, code, result, tookSeconds, counted, command, reason);
     }
 
-    EvidenceRecord carriedTo(String laterCommit, String laterCode) {
-        String origin = note.isEmpty() ? "carried over from `" + commit + "`" : note;
+    EvidenceRecord carriedTo(String laterCommit, String laterCode, String reason) {
+        String origin = CARRIED_OVER + "`" + commit + "`: " + reason;
         return new EvidenceRecord(part, began, laterCommit, laterCode, outcome, seconds, counts, command, origin);
+    }
+
+    /// Returns whether this record repeats the result of an attempt on earlier code.
+    boolean isCarriedOver() {
+        return note.startsWith(CARRIED_OVER);
     }
 
     boolean isUnexplainedFailure() {

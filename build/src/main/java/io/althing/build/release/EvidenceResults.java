@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /// All attempts so far, the oldest first, and what they prove about one state of the code.
@@ -43,16 +44,29 @@ record EvidenceResults(List<EvidenceRecord> records) {
                 .findFirst();
     }
 
+    /// Returns the last attempt that has run the command that the part has now, on any code.
+    Optional<EvidenceRecord> lastRun(Part part) {
+        return records.reversed().stream()
+                .filter(each ->
+                        each.part().equals(part.name()) && each.command().equals(part.command()))
+                .filter(each -> !each.isCarriedOver() && each.outcome() != Outcome.NOT_RUN)
+                .findFirst();
+    }
+
     /// Returns the verdict on a part. A later pass may be luck, so a failure counts on all later code
     /// until a person has recorded its cause.
     Outcome outcome(Part part, String code) {
-        return records.stream().anyMatch(each -> each.part().equals(part.name()) && each.isUnexplainedFailure())
-                ? Outcome.FAILED
-                : current(part, code).map(EvidenceRecord::outcome).orElse(Outcome.NOT_RUN);
+        return outcome(part, current(part, code));
     }
 
-    /// Returns the page with the results for the code of the last attempt. The page does not depend
-    /// on the code in the checkout, or else each commit would have to change it.
+    private Outcome outcome(Part part, Optional<EvidenceRecord> attempt) {
+        return records.stream().anyMatch(each -> each.part().equals(part.name()) && each.isUnexplainedFailure())
+                ? Outcome.FAILED
+                : attempt.map(EvidenceRecord::outcome).orElse(Outcome.NOT_RUN);
+    }
+
+    /// Returns the page with the results for the code of the last attempt of a required part. The page
+    /// does not depend on the code in the checkout, or else each commit would have to change it.
     String page(Path checkout, EvidencePlan plan) throws IOException {
         String page = Files.readString(checkout.resolve(PAGE));
         if (!page.contains(MARKER)) {
@@ -64,35 +78,41 @@ record EvidenceResults(List<EvidenceRecord> records) {
     }
 
     private String section(EvidencePlan plan) {
-        if (records.isEmpty()) {
-            return "\n**None of these campaigns has run on this code.**\n\n" + report(plan, "");
-        }
-        EvidenceRecord last = records.getLast();
-        return "\nThese results are for the code of commit `" + last.commit()
-                + "`. They do not cover later changes of the code.\n\n" + report(plan, last.code());
+        List<String> required = plan.parts(true).stream().map(Part::name).toList();
+        return records.reversed().stream()
+                .filter(each -> required.contains(each.part()))
+                .findFirst()
+                .map(last -> "\nThe required results are for the code of commit `" + last.commit()
+                        + "`. They do not cover later changes of the code.\n\n" + report(plan, last.code()))
+                .orElseGet(() -> "\n**None of the required campaigns has run.**\n\n" + report(plan, ""));
     }
 
-    /// Returns a table of the campaigns, and a list of the attempts that qualify it. Failures on
-    /// earlier code are only counted, once their cause is recorded.
+    /// Returns a table of the required campaigns, one of the nightly ones, and a list of the attempts
+    /// that qualify them. Failures on earlier code are only counted, once their cause is recorded.
     String report(EvidencePlan plan, String code) {
-        var text = new StringBuilder("| campaign | parts | counted | minutes |\n|---|---|---|---:|\n");
-        plan.parts().stream()
-                .collect(Collectors.groupingBy(Part::campaign, LinkedHashMap::new, Collectors.toList()))
-                .forEach((campaign, parts) -> text.append(row(campaign, parts, code)));
-        text.append('\n');
-        var current = plan.parts().stream()
+        var text = new StringBuilder();
+        text.append(table("required campaign", plan.parts(true), part -> current(part, code)));
+        text.append(table("nightly campaign", plan.parts(false), this::lastRun));
+        var current = plan.parts(true).stream()
                 .flatMap(part -> current(part, code).stream())
                 .toList();
         for (EvidenceRecord each : records) {
             // A failure or an interruption on this code stays listed, because a later pass may be luck.
             boolean isGap = each.outcome() == Outcome.UNFINISHED || each.outcome() == Outcome.FAILED
                     ? each.code().equals(code)
-                    : !each.note().isEmpty() && current.contains(each);
+                    : !each.note().isEmpty() && !each.isCarriedOver() && current.contains(each);
             if (isGap || each.isUnexplainedFailure()) {
                 text.append("- `%s`, %s on `%s`: %s\n"
                         .formatted(each.part(), each.outcome().label(), each.commit(), each.note()));
             }
         }
+        current.stream()
+                .filter(EvidenceRecord::isCarriedOver)
+                .collect(Collectors.groupingBy(
+                        EvidenceRecord::note,
+                        TreeMap::new,
+                        Collectors.mapping(EvidenceRecord::part, Collectors.joining("`, `", "`", "`"))))
+                .forEach((note, parts) -> text.append("- %s, %s\n".formatted(parts, note)));
         long failures = records.stream()
                 .filter(each -> each.outcome() == Outcome.FAILED)
                 .count();
@@ -100,16 +120,34 @@ record EvidenceResults(List<EvidenceRecord> records) {
                 + "\n\nFailed attempts on this and all earlier code: %d of %d.\n".formatted(failures, records.size());
     }
 
-    private String row(String campaign, List<Part> parts, String code) {
+    /// @param attemptOf returns the attempt that counts for a part
+    private String table(String title, List<Part> parts, Function<Part, Optional<EvidenceRecord>> attemptOf) {
+        if (parts.isEmpty()) {
+            return "";
+        }
+        var text =
+                new StringBuilder("| " + title + " | parts | counted | minutes | commits |\n|---|---|---|---:|---|\n");
+        parts.stream()
+                .collect(Collectors.groupingBy(Part::campaign, LinkedHashMap::new, Collectors.toList()))
+                .forEach((campaign, own) -> text.append(row(campaign, own, attemptOf)));
+        return text.append('\n').toString();
+    }
+
+    private String row(String campaign, List<Part> parts, Function<Part, Optional<EvidenceRecord>> attemptOf) {
         Map<String, Long> outcomes = new TreeMap<>();
-        parts.forEach(part -> outcomes.merge(outcome(part, code).label(), 1L, Long::sum));
+        parts.forEach(
+                part -> outcomes.merge(outcome(part, attemptOf.apply(part)).label(), 1L, Long::sum));
         var attempts =
-                parts.stream().flatMap(part -> current(part, code).stream()).toList();
+                parts.stream().flatMap(part -> attemptOf.apply(part).stream()).toList();
         Map<String, Long> counts = new LinkedHashMap<>();
         attempts.forEach(each -> each.counts().forEach((name, count) -> counts.merge(name, count, Long::sum)));
         long minutes =
                 Math.round(attempts.stream().mapToLong(EvidenceRecord::seconds).sum() / 60.0);
-        return "| %s | %s | %s | %s |\n"
-                .formatted(campaign, EvidenceRecord.text(outcomes), EvidenceRecord.text(counts), minutes);
+        String commits = attempts.stream()
+                .map(each -> "`" + each.commit() + "`")
+                .distinct()
+                .collect(Collectors.joining(", "));
+        return "| %s | %s | %s | %s | %s |\n"
+                .formatted(campaign, EvidenceRecord.text(outcomes), EvidenceRecord.text(counts), minutes, commits);
     }
 }

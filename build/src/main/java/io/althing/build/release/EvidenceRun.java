@@ -19,13 +19,14 @@ import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// Implements `./althing evidence`: runs each part that has no result for the code of the last commit.
+/// Implements `./althing evidence`: runs each selected part that has no result for the code of the last commit.
 ///
 /// Several of these processes can share the work, and coordinate through file locks. Each runs its
 /// parts in a clone of its own, so that no build and no edit changes the files of a running part.
@@ -36,11 +37,8 @@ public final class EvidenceRun {
     /// The exit codes after SIGHUP, SIGINT and SIGTERM. A part can get the signal before this process.
     private static final Set<Integer> INTERRUPTED = Set.of(129, 130, 143);
 
-    /// The paths of docs, tools, judges and tests. The correction of one judge says nothing about the
-    /// results of the others, so these files are left out of the hash.
-    private static final String NOT_RELEASED_CODE =
-            "(.*\\.md|(docs|build|\\.ci|\\.github)/.*|verification/(?!testkit/).*"
-                    + "|.*/src/(test|integration|acceptance|simulation)/.*)";
+    private static final String STATUS = "--status";
+    private static final String NIGHTLY = "--nightly";
 
     private final Path checkout;
     private final Path folder;
@@ -48,6 +46,10 @@ public final class EvidenceRun {
     private final EvidencePlan plan;
     private final String commit;
     private final String code;
+
+    /// The commit and its ancestors. A record can also name a commit that this clone lacks.
+    private final String history;
+
     private volatile boolean isStopping;
 
     private EvidenceRun(Path checkout) throws IOException {
@@ -57,9 +59,11 @@ public final class EvidenceRun {
         this.plan = EvidencePlan.read(checkout);
         this.commit = programs.output("git", "-C", checkout, "rev-parse", "--short=12", "HEAD");
         this.code = codeOf(checkout, commit);
+        this.history = programs.output("git", "-C", checkout, "rev-list", commit);
     }
 
     /// Exits with 0 if all selected parts have passed, with 1 if not, and with 2 if it cannot run them.
+    /// The required parts as a whole have passed only if no failure of any part lacks its cause.
     ///
     /// @param arguments the checkout, and then the user's arguments
     public static void main(String[] arguments) throws InterruptedException {
@@ -76,23 +80,18 @@ public final class EvidenceRun {
         var digest = Packer.digest("SHA-256");
         programs.output("git", "-C", repository, "-c", "core.quotePath=true", "ls-tree", "-r", revision)
                 .lines()
-                .filter(line -> !line.matches(".*\t" + NOT_RELEASED_CODE))
+                .filter(line -> CodeChanges.isReleasedCode(line.substring(line.indexOf('\t') + 1)))
                 .forEach(line -> digest.update(line.getBytes(UTF_8)));
         return HexFormat.of().formatHex(digest.digest(), 0, 8);
     }
 
     private boolean run(List<String> arguments) throws IOException, InterruptedException {
-        List<String> names =
-                arguments.stream().filter(word -> !word.equals("--status")).toList();
-        for (String name : names) {
-            if (plan.parts().stream().noneMatch(part -> part.isSelectedBy(name))) {
-                throw new IOException("'" + name + "' is no campaign or part. " + EvidencePlan.FILE + " lists them.");
-            }
-        }
-        List<Part> parts = plan.parts().stream()
-                .filter(part -> names.isEmpty() || names.stream().anyMatch(part::isSelectedBy))
+        List<String> names = arguments.stream()
+                .filter(word -> !word.equals(STATUS) && !word.equals(NIGHTLY))
                 .toList();
-        if (!arguments.contains("--status")) {
+        boolean isNightly = arguments.contains(NIGHTLY);
+        List<Part> parts = plan.select(names, !isNightly);
+        if (!arguments.contains(STATUS)) {
             requireCleanCheckout();
             Runtime.getRuntime().addShutdownHook(new Thread(() -> {
                 isStopping = true;
@@ -100,9 +99,14 @@ public final class EvidenceRun {
             }));
             runInFreeClone(parts);
         }
+        for (Part part : plan.parts(true)) {
+            carryOver(part);
+        }
         EvidenceResults results = update(_ -> {});
         System.out.print("The results for the code of commit " + commit + ":\n\n" + results.report(plan, code));
-        return parts.stream().allMatch(part -> results.outcome(part, code) == Outcome.PASSED);
+        boolean isForRelease = names.isEmpty() && !isNightly;
+        return parts.stream().allMatch(part -> results.outcome(part, code) == Outcome.PASSED)
+                && !(isForRelease && results.records().stream().anyMatch(EvidenceRecord::isUnexplainedFailure));
     }
 
     private void requireCleanCheckout() throws IOException {
@@ -144,7 +148,7 @@ public final class EvidenceRun {
                     .current(part, code)
                     .filter(last -> last.outcome() == Outcome.PASSED || last.isUnexplainedFailure())
                     .isPresent();
-            if (lock == null || isDecided || carryOver(part)) {
+            if (lock == null || isDecided || (part.isRequired() && carryOver(part))) {
                 return;
             }
             String now = Instant.now().truncatedTo(ChronoUnit.MILLIS).toString();
@@ -173,26 +177,32 @@ public final class EvidenceRun {
         }
     }
 
-    /// Keeps the last result of a part if it has passed, and only code that the part does not load has changed since.
+    /// Records the last run of a part for this code too, if it has passed and [CodeChanges] allows that.
     private boolean carryOver(Part part) throws IOException {
-        EvidenceRecord last = EvidenceResults.read(checkout).records().reversed().stream()
-                .filter(each -> each.part().equals(part.name()))
-                .findFirst()
-                .filter(each ->
-                        each.outcome() == Outcome.PASSED && each.command().equals(part.command()))
-                .orElse(null);
+        EvidenceResults results = EvidenceResults.read(checkout);
+        EvidenceRecord last = results.lastRun(part).orElse(null);
         if (last == null
-                || !programs.output("git", "-C", checkout, "rev-list", commit).contains(last.commit())) {
+                || last.outcome() != Outcome.PASSED
+                || results.current(part, code).isPresent()
+                || !history.contains(last.commit())) {
             return false;
         }
-        boolean isSame = programs.output(
-                        "git", "-C", checkout, "diff", "--name-only", "--no-renames", last.commit(), commit)
-                .lines()
-                .allMatch(path -> path.matches(NOT_RELEASED_CODE) || part.ignores(path));
-        if (isSame) {
-            update(records -> records.add(last.carriedTo(commit, code)));
+        boolean haveSlicesPassed = plan.parts().stream()
+                .anyMatch(each ->
+                        each.name().equals(EvidencePlan.SLICES) && results.outcome(each, code) == Outcome.PASSED);
+        Optional<String> reason = CodeChanges.parse(programs.output(
+                        "git", "-C", checkout, "diff", "--numstat", "--no-renames", last.commit(), commit))
+                .reasonToCarryOver(part, plan, haveSlicesPassed);
+        if (reason.isPresent()) {
+            update(records -> {
+                // Only the newest copy of a run is kept, so that the file does not grow with each commit.
+                records.removeIf(each -> each.isCarriedOver()
+                        && each.part().equals(last.part())
+                        && each.began().equals(last.began()));
+                records.add(last.carriedTo(commit, code, reason.get()));
+            });
         }
-        return isSame;
+        return reason.isPresent();
     }
 
     /// Checks the commit out. The build of the last part stays only if it is of the same code.

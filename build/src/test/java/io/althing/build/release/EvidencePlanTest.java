@@ -3,9 +3,15 @@ package io.althing.build.release;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.build.MavenModule;
+import io.althing.build.MavenModules;
 import io.althing.build.release.EvidencePlan.Part;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -39,6 +45,68 @@ class EvidencePlanTest {
         var parts = EvidencePlan.read(CHECKOUT).parts();
         assertThat(parts).map(Part::name).doesNotHaveDuplicates();
         assertThat(parts).map(Part::command).doesNotHaveDuplicates().noneMatch(command -> command.contains("|"));
+    }
+
+    @Test
+    void eachDeclaredModuleExists() throws IOException {
+        var plan = EvidencePlan.read(CHECKOUT);
+        assertThat(Stream.concat(plan.parts().stream().map(Part::modules), Stream.of(plan.shared(), plan.critical()))
+                        .flatMap(modules -> modules.prefixes().stream()))
+                .allSatisfy(path -> assertThat(CHECKOUT.resolve(path)).exists());
+    }
+
+    /// The programs are left out, because the server is built from all features, of which a part uses few.
+    @Test
+    void aPartDeclaresTheModulesThatItsFeaturesAndProtocolsUse() throws IOException {
+        List<MavenModule> modules = MavenModules.of(CHECKOUT).all();
+        for (Part part : EvidencePlan.read(CHECKOUT).parts()) {
+            Predicate<MavenModule> isDeclared = module -> part.modules().contains(module.folder() + "/");
+            List<String> used = modules.stream()
+                    .filter(isDeclared)
+                    .filter(module -> module.folder().matches("(features|protocols)/.*|platform"))
+                    .flatMap(module -> module.mainDependencies().stream())
+                    .toList();
+            assertThat(modules)
+                    .as("the modules that the code of %s uses", part.name())
+                    .filteredOn(module -> used.contains(module.artifact()))
+                    .isNotEmpty()
+                    .allMatch(isDeclared);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+        protocols/consul/src/main/java/A.java,                           900, none of its modules
+        core/raft/src/test/java/ATest.java,                              900, none of its modules
+        platform/src/main/java/io/althing/platform/metrics/A.java,       100, short slices
+        platform/src/main/java/io/althing/platform/metrics/A.java,       101, outdated
+        platform/src/main/resources/picture.png,                           -, outdated
+        protocols/redis/src/main/java/A.java,                              1, outdated
+        core/raft/src/main/java/A.java,                                    1, outdated
+        core/journal/src/main/java/A.java,                                 1, outdated
+        core/store/src/main/java/A.java,                                   1, outdated
+        platform/src/main/java/io/althing/platform/permission/A.java,      1, outdated
+        pom.xml,                                                           1, outdated
+        """)
+    void aChangeCarriesTheComparisonWithRedisOverOrOutdatesIt(String path, String lines, String verdict)
+            throws IOException {
+        var plan = EvidencePlan.read(CHECKOUT);
+        Part part = plan.select(List.of("originals/redis"), true).getFirst();
+        var changes = CodeChanges.parse(lines + "\t0\t" + path);
+
+        assertThat(changes.reasonToCarryOver(part, plan, true).orElse("outdated"))
+                .contains(verdict);
+    }
+
+    @Test
+    void theNightlyWorkflowRunsEachNightlyCampaign() throws IOException {
+        String campaigns = EvidencePlan.read(CHECKOUT).parts(false).stream()
+                .map(Part::campaign)
+                .distinct()
+                .collect(Collectors.joining(", ", "campaign: [", "]"));
+        assertThat(CHECKOUT.resolve(".github/workflows/nightly.yml"))
+                .content(UTF_8)
+                .containsIgnoringWhitespaces(campaigns);
     }
 
     @ParameterizedTest

@@ -53,7 +53,7 @@ class EvidenceRunTest {
 
     @Test
     void aResultIsCurrentUntilTheCodeOrItsCommandChanges() throws IOException {
-        createRepository("part a/1 = echo 700 seeds\npart a/2 = echo 800 seeds");
+        createRepository("required a/1 = echo 700 seeds\nrequired a/2 = echo 800 seeds");
         assertThat(evidence("")).endsWith("exit 0");
         assertThat(root.resolve(EvidenceResults.PAGE))
                 .content()
@@ -70,18 +70,58 @@ class EvidenceRunTest {
     }
 
     @Test
-    void aPassIsCarriedOverOnlyAcrossChangesOfCodeThatThePartDoesNotLoad() throws IOException {
-        createRepository("part a !unused/ = echo 1 seeds\npart b = echo 1 seeds\npart c !unused/ = true");
-        String origin = "carried over from `" + shell("git rev-parse --short=12 HEAD");
+    void aChangeOutdatesOnlyThePartsThatDependOnItsModule() throws IOException {
+        createRepository("required a a/ = echo 1 seeds\nrequired b a/ b/ = echo 1 seeds\nrequired c a/ = true");
+        String origin = "`a`, carried over from `" + shell("git rev-parse --short=12 HEAD") + "`: none of its";
         evidence("");
 
-        commit("mkdir unused; touch unused/Code.java");
+        commit("mkdir b; touch b/Code.java");
         assertThat(evidence(""))
                 .contains("| a | 1 passed |", origin, "Running b", "Running c")
                 .doesNotContain("Running a");
 
-        commit("touch Code.java");
+        commit("touch b/More.java");
+        assertThat(evidence("--status")).contains("| a | 1 passed |", origin, "| b | 1 not run |");
+        assertThat(attempts()).filteredOn("a passed"::equals).hasSize(2);
+
+        commit("mkdir a; touch a/Code.java");
         assertThat(evidence("")).contains("Running a").doesNotContain(origin);
+    }
+
+    @Test
+    void theSlicesCarryAPassOverSmallFixesUntilTheirSumIsLarge() throws IOException {
+        createRepository("""
+                modules shared = shared/
+                required slices = echo 1 seeds
+                required a @shared = echo 2 seeds""");
+        evidence("");
+
+        String sixtyLines = "'" + "code\n".repeat(59) + "code'";
+        commit("mkdir shared; echo " + sixtyLines + " >shared/Code.java");
+        assertThat(evidence("--status")).contains("| a | 1 not run |");
+        assertThat(evidence(""))
+                .contains("Running slices", "only the short slices have run on a fix of 60 lines")
+                .doesNotContain("Running a")
+                .endsWith("exit 0");
+
+        commit("echo " + sixtyLines + " >shared/More.java");
+        assertThat(evidence("")).contains("Running a");
+    }
+
+    @Test
+    void aReleaseWaitsForNoNightlyPartButForTheCauseOfItsFailure() throws IOException {
+        createRepository("required a/1 = echo 1 seeds\nnightly a/2 = echo 2 seeds; test ! -f Fault.java");
+        String first = shell("git rev-parse --short=12 HEAD");
+        assertThat(evidence("a")).doesNotContain("Running a/2").endsWith("exit 0");
+        assertThat(evidence("--nightly")).contains("Running a/2").endsWith("exit 0");
+
+        commit("touch Fault.java");
+        assertThat(evidence(""))
+                .contains("| a | 1 passed | 2 seeds | 0 | `" + first + "` |")
+                .endsWith("exit 0");
+
+        assertThat(evidence("a/2")).endsWith("exit 1");
+        assertThat(evidence("--status")).contains("`a/2`, failed on").endsWith("exit 1");
     }
 
     private void replace(String file, String old, String text) throws IOException {
@@ -91,8 +131,8 @@ class EvidenceRunTest {
 
     @Test
     void uncommittedChangesAndUnknownPartsAreRefused() throws IOException {
-        createRepository("part a = echo 1 seeds");
-        assertThat(evidence("b")).contains("'b' is no campaign").endsWith("exit 2");
+        createRepository("required a = echo 1 seeds");
+        assertThat(evidence("b")).contains("'b' is no part").endsWith("exit 2");
         shell("touch Code.java");
         assertThat(evidence("")).contains("Commit these changes", "Code.java").endsWith("exit 2");
         assertThat(attempts()).isEmpty();
@@ -100,7 +140,7 @@ class EvidenceRunTest {
 
     @Test
     void aFailureOnEarlierCodeIsListedUntilItIsExplained() throws IOException {
-        createRepository("part a = echo 1 seeds; test -f Fix.java");
+        createRepository("required a = echo 1 seeds; test -f Fix.java");
         evidence("");
         assertThat(evidence("")).doesNotContain("Running");
 
@@ -118,10 +158,10 @@ class EvidenceRunTest {
     @Test
     void whatWasSkippedOrAbsentHasNotPassed() throws IOException {
         createRepository("""
-                part a sh no-such-program $NO_SUCH_VARIABLE = echo 1 seeds
-                part b = echo 1 seeds; echo skip
-                part c = echo 0 seeds; echo skip
-                part d = true""");
+                required a sh no-such-program $NO_SUCH_VARIABLE = echo 1 seeds
+                required b = echo 1 seeds; echo skip
+                required c = echo 0 seeds; echo skip
+                required d = true""");
 
         assertThat(evidence(""))
                 .contains("it needs no-such-program, $NO_SUCH_VARIABLE")
@@ -132,9 +172,9 @@ class EvidenceRunTest {
     @Test
     void anInterruptedRunContinuesWithItsUnfinishedPart() throws IOException {
         createRepository("""
-                part a = echo 1 seeds
-                part b = if mkdir once; then kill $PPID; exec tail -f /dev/null; fi; echo 1 seeds
-                part c = echo 1 seeds""");
+                required a = echo 1 seeds
+                required b = if mkdir once; then kill $PPID; exec tail -f /dev/null; fi; echo 1 seeds
+                required c = echo 1 seeds""");
         evidence("");
 
         assertThat(evidence("")).contains("`b`, unfinished on").endsWith("exit 0");
@@ -144,7 +184,8 @@ class EvidenceRunTest {
     /// The first part starts the second process, so that the two certainly overlap.
     @Test
     void aSecondProcessTakesTheOtherPartsIntoItsOwnClone() throws IOException {
-        createRepository("part a = mkdir used && " + command() + "; echo 1 seeds\npart b = mkdir used && echo 1 seeds");
+        createRepository(
+                "required a = mkdir used && " + command() + "; echo 1 seeds\nrequired b = mkdir used && echo 1 seeds");
 
         assertThat(evidence("")).endsWith("exit 0");
         assertThat(attempts()).containsExactly("b passed", "a passed");

@@ -49,7 +49,7 @@ class DocumentedCommandsTest {
     @Test
     void theCommandsOfTheCampaignsAreUnderstood() throws IOException {
         List<String> commands = Files.readAllLines(Page.CHECKOUT.resolve("verification/evidence/parts.txt")).stream()
-                .filter(line -> line.startsWith("part "))
+                .filter(line -> line.matches("(required|nightly) .*"))
                 .map(line -> line.split(" = ", 2)[1])
                 .toList();
         assertThat(commands)
