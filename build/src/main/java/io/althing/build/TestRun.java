@@ -22,8 +22,8 @@ record TestRun(Path checkout, PrintStream out) {
 
     /// A commit whose files have all passed the check of the formatting and the static analysis. Both
     /// leave out the files that have not changed since, which saves about eight minutes of CPU time.
-    /// The nightly run checks all files, so move this to a commit that it has passed.
-    private static final String ALL_CHECKED = "6a83034403af20c8f42594852358a722341fff95";
+    /// Move it to a commit on which `.ci/run` has passed. The nightly run checks all files.
+    private static final String ALL_CHECKED = "b76851e680f514ee4d11b0a7c5e70f85e7ac209a";
 
     private static final int CORES = Runtime.getRuntime().availableProcessors();
     private static final int MODULES_AT_ONCE = Math.min(2 * CORES, 4);

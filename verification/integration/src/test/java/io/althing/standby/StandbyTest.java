@@ -322,6 +322,7 @@ class StandbyTest {
     }
 
     @Test
+    @Tag("thorough")
     void aStandbyOfASecuredClusterStopsAtAGapUntilItRejoinsAndASwitchKeepsLocks() throws Exception {
         createCertificates();
         Path password = Files.writeString(files.resolve("password"), "wrong\n");

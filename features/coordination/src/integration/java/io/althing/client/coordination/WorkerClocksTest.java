@@ -52,6 +52,7 @@ class WorkerClocksTest {
     /// Each process ends without releasing its number, as if killed: its session expires. There are
     /// exactly as many numbers as processes, so the numbers are reused.
     @Test
+    @Tag("thorough")
     void processesWithJumpingClocksMakeUniqueIds(TestCluster cluster) throws Exception {
         AtomicLong refused = new AtomicLong();
         List<Future<long[]>> lives = new ArrayList<>();

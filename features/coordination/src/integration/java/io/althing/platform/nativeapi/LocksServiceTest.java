@@ -230,7 +230,7 @@ class LocksServiceTest {
     }
 
     @Test
-    @Tag("extended")
+    @Tag("thorough")
     void aThousandWaitersAreServedInOrder() throws Exception {
         long session = fixture.openSession();
         fixture.locks().acquire(acquire(session, "jobs", 0));

@@ -9,6 +9,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Random;
@@ -84,7 +85,9 @@ class CorruptFileTest {
                 int at = page * PAGE + random.nextInt(random.nextBoolean() ? 64 : PAGE);
                 bad[at] = (byte) (random.nextBoolean() ? random.nextInt(256) : bad[at] ^ 1 << random.nextInt(8));
             }
-            Files.write(path, bad);
+            // Some file systems write a truncated file to the disk when it is closed, which would take most of the
+            // time.
+            Files.write(path, bad, StandardOpenOption.WRITE);
             refused += isRefused() ? 1 : 0;
         }
         assertThat(refused).isBetween(500, 3900);

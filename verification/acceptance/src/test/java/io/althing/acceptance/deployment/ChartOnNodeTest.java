@@ -83,6 +83,7 @@ class ChartOnNodeTest {
     }
 
     @Test
+    @Tag("thorough")
     void aMemberReplacesItsLostClaim() throws IOException {
         Path mounted = new CheckoutImage(OPS.getParent(), imageWork)
                 .writeFromThisMachine(folder.resolve("images/althing.tar"));

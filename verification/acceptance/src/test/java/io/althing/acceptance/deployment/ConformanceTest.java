@@ -48,6 +48,9 @@ class ConformanceTest {
 
     @Test
     void aSlicePasses() throws IOException {
+        // The first build takes six minutes of processor time, which is a tenth of the budget of all tests.
+        assumeTrue(Files.exists(PROGRAMS.resolve("conformance.test")), "run build-conformance-programs once");
+
         Map<String, String> results = run(3, "--focus=" + String.join("|", SLICE));
 
         assertThat(results)

@@ -136,6 +136,7 @@ class LauncherTest {
     }
 
     @Test
+    @Tag("thorough")
     void everyMemberServesEveryProtocol() throws Exception {
         Ended up = launcher("up", "--members", "3", "--detach", "--data", data.toString());
         assertThat(up.exitCode()).as(up.error()).isZero();
