@@ -40,6 +40,7 @@ public final class HistoryRecorder {
     private final SortedMap<Long, List<KeyEvent>> history = new TreeMap<>();
     private final Map<Long, Long> firstTold = new HashMap<>();
     private final Map<Long, Long> latestMillis = new HashMap<>();
+    private final Map<Long, Long> latestDateMillis = new HashMap<>();
     private final TreeMap<Long, Long> millisByRevision = new TreeMap<>();
     private final SimScheduler scheduler;
     private final Function<StoreView, WatchHub> hub;
@@ -163,6 +164,8 @@ public final class HistoryRecorder {
             observed++;
             firstTold.putIfAbsent(revision, scheduler.nowNanos());
             latestMillis.putIfAbsent(revision, member.member().store().time().millis());
+            latestDateMillis.putIfAbsent(
+                    revision, member.member().store().time().dateMillis());
             List<KeyEvent> known = history.putIfAbsent(revision, List.copyOf(happened));
             if (known != null && !known.equals(happened)) {
                 throw new AssertionError("revision " + revision + " is " + happened + " on member " + member.id
@@ -197,6 +200,11 @@ public final class HistoryRecorder {
     /// Returns an upper bound for the steady time of the log entry that created the revision.
     public long latestMillis(long revision) {
         return latestMillis.getOrDefault(revision, Long.MAX_VALUE);
+    }
+
+    /// Returns an upper bound for the date of the log entry that created the revision.
+    public long latestDateMillis(long revision) {
+        return latestDateMillis.getOrDefault(revision, Long.MAX_VALUE);
     }
 
     /// Returns the highest steady time that any member has applied so far. A request that is sent

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 /// live, counted from when its request was sent.
 ///
 /// The time to live is checked in the cluster's steady time, and also in true time, whatever the
-/// wall clocks do. Only the first check applies to a request from before the rise to feature level
-/// 2, because the cluster then behaves like version 1.0.
+/// wall clocks do. A request from before the rise to feature level 2 behaves as in version 1.0, so its
+/// key may also expire by the cluster's date, which goes on while the steady time stands still.
 final class RedisCheck {
     /// The state of one key in the model.
     ///
@@ -43,8 +43,9 @@ final class RedisCheck {
     ///
     /// @param endNanos the earliest true time at which the key may expire
     /// @param endMillis the earliest steady time at which the key may expire
-    private record Lifetime(long endNanos, long endMillis) {
-        static final Lifetime ENDLESS = new Lifetime(Long.MAX_VALUE, Long.MAX_VALUE);
+    /// @param mayFollowDate whether the key may also expire when the date reaches `endMillis`
+    private record Lifetime(long endNanos, long endMillis, boolean mayFollowDate) {
+        static final Lifetime ENDLESS = new Lifetime(Long.MAX_VALUE, Long.MAX_VALUE, false);
     }
 
     private final HistoryRecorder history;
@@ -67,7 +68,10 @@ final class RedisCheck {
         long ttlNanos = (long) (TimeUnit.MILLISECONDS.toNanos(action.number()) / (1 + clockDrift));
         requestedLifetimes.put(
                 action.id(),
-                new Lifetime(history.isSteady() ? nowNanos + ttlNanos : 0, history.appliedMillis() + action.number()));
+                new Lifetime(
+                        history.isSteady() ? nowNanos + ttlNanos : 0,
+                        history.appliedMillis() + action.number(),
+                        !history.isSteady()));
     }
 
     void ended(RedisAction action, RecordedCall call) {
@@ -154,8 +158,10 @@ final class RedisCheck {
         Entry entry = entries.remove(key);
         if (entry != null) {
             long atNanos = history.firstObservedNanos(revision);
-            long atMillis = history.latestMillis(revision);
             Lifetime lifetime = entry.lifetime;
+            long atMillis = lifetime.mayFollowDate
+                    ? Math.max(history.latestMillis(revision), history.latestDateMillis(revision))
+                    : history.latestMillis(revision);
             require(
                     atNanos >= lifetime.endNanos,
                     () -> key + " vanishes too early, at " + atNanos + " in revision " + revision + ": " + entry);
