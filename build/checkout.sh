@@ -20,6 +20,9 @@ commands_of_checkout() {
   release [--url URL] [--sign KEY] [--inputs DIR]   build the archives with a Java runtime, the container images and the
                                              bundle for Maven Central from the last commit; it publishes nothing
   release --only image                       build only the container image for this machine
+  publish --registry HOST/OWNER [--check]    publish the signed release to Maven Central, PyPI, that registry of images and
+                                             GitHub. It checks everything first, and continues an interrupted run. With
+                                             --check it only checks. docs/contribute/release.md lists the credentials
   evidence [CAMPAIGN ...]                    run the campaigns that a release requires, unless they have a result for this code
   evidence --nightly [CAMPAIGN ...]          run the longer campaigns
   evidence --status [CAMPAIGN ...]           only print the results, and write them into reliability.md
@@ -390,6 +393,7 @@ run_in_checkout() {
         build) build "$@" ;;
         dist) dist "$@" ;;
         release) release "$@" ;;
+        publish) exec "$root/build/publish" "$@" ;;
         evidence) evidence "$@" ;;
         install) install_artifacts "$@" ;;
         test) run_tests "$@" ;;

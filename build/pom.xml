@@ -14,8 +14,8 @@
 
   <properties>
     <!-- Files outside this module that its tests read. -->
-    <tests.read>ARCHITECTURE.md .github/workflows/nightly.yml docs/understand/reliability.md verification/evidence
-      sdk/go/client.go sdk/python/pyproject.toml</tests.read>
+    <tests.read>ARCHITECTURE.md .github/workflows/nightly.yml docs verification/evidence ops
+      README.md README.zh.md programs/migrate/src/main/java sdk/go/client.go sdk/python/pyproject.toml</tests.read>
     <!-- `./althing install` sets the user's local repository. -->
     <install.folder>${project.build.directory}/repository</install.folder>
   </properties>

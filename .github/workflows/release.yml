@@ -1,10 +1,11 @@
-# Builds and checks the files of a release for a tag such as v1.0.0, and keeps them as an artifact of the run. It
-# publishes nothing, and has no permission to do so. See docs/contribute/release.md.
+# Builds and checks the files of a release, and keeps them as an artifact of the run. It runs on request, and for a tag
+# such as v1.0.0. It publishes nothing, and has no permission to do so. See docs/contribute/release.md.
 name: Release
 
 on:
   push:
     tags: ['v*']
+  workflow_dispatch:
 
 permissions:
   contents: read
@@ -18,6 +19,7 @@ jobs:
         with:
           persist-credentials: false
       - name: Compare the tag with the version
+        if: github.ref_type == 'tag'
         run: test "althing ${GITHUB_REF_NAME#v}" = "$(./althing --version)"
       # The JDK for arm64 must have the folder jmods, which Temurin lacks. Debian's JDK would need a very new C library.
       - id: arm

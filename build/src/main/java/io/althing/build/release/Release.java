@@ -143,6 +143,9 @@ public final class Release {
         bundle.addServer(ProgramFolder.ANY_PLATFORM, file(ProgramFolder.ANY_PLATFORM + ".tar.gz"));
         bundle.stage(options.url());
         bundle.writeTo(file(options.url().isPresent() ? "maven-unsigned.zip" : "maven-incomplete.zip"));
+        String commit = programs.output("git", "-C", source, "rev-parse", "HEAD");
+        Files.writeString(
+                files.resolve("ORIGIN"), origin(version, commit, options.url().orElse("")));
         Path checksums = writeChecksums();
         // A signature contains the current time, so the signed files are not among the checksums.
         if (options.signingKey().isPresent()) {
@@ -153,6 +156,11 @@ public final class Release {
             sign(checksums);
         }
         return files;
+    }
+
+    /// Returns the text of the file `ORIGIN`, from which `build/publish` learns what it publishes.
+    static String origin(String version, String commit, String url) {
+        return "version=" + version + "\ncommit=" + commit + "\nurl=" + url + "\n";
     }
 
     /// Builds a wheel. It contains the generated classes of the API, so its users need no clone.

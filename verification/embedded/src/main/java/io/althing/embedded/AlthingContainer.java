@@ -7,7 +7,7 @@ import org.testcontainers.lifecycle.Startable;
 ///
 /// ```java
 /// @Container
-/// static final AlthingContainer ALTHING = new AlthingContainer("althing:1.2.0");
+/// static final AlthingContainer ALTHING = new AlthingContainer("althing:VERSION");
 ///
 /// @Test
 /// void ordersAreConfigured() {
