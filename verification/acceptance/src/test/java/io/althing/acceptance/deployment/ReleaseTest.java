@@ -227,6 +227,24 @@ class ReleaseTest {
     }
 
     @Test
+    void theBundleHasTheThinTestKitWithEachArchiveAsItsServer() throws IOException {
+        try (FileSystem bundle = FileSystems.newFileSystem(file("-maven-(unsigned|incomplete).zip"))) {
+            Path version =
+                    filesIn(bundle.getPath("io/althing/althing-embedded")).getFirst();
+            String name = "althing-embedded-" + version.getFileName();
+            assertHas(version.resolve(name + ".jar"), "io/althing/embedded/EmbeddedAlthing.class");
+            for (String platform : List.of("linux-x86_64", "linux-aarch64", "any")) {
+                try (FileSystem server = FileSystems.newFileSystem(version.resolve(name + "-" + platform + ".jar"))) {
+                    Path archive = server.getPath("io/althing/embedded/server", platform + ".tar.gz");
+                    assertThat(Files.mismatch(archive, file("-" + platform + ".tar.gz")))
+                            .as("the first byte in which the server for %s differs from its archive", platform)
+                            .isEqualTo(-1);
+                }
+            }
+        }
+    }
+
+    @Test
     void thePythonPackageHasTheClientAndTheGeneratedApi() throws IOException {
         Path wheel = file("-py3-none-any.whl");
         assertHas(wheel, "althing/aio.py");
