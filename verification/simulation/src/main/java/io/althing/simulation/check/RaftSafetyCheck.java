@@ -1,6 +1,7 @@
 package io.althing.simulation.check;
 
 import io.althing.node.environment.PeerMessage;
+import io.althing.node.environment.Standing;
 import io.althing.raft.Raft;
 import io.althing.raft.RaftMessage;
 import io.althing.raft.RaftRole;
@@ -70,6 +71,9 @@ public final class RaftSafetyCheck implements SimNetwork.Observer {
     /// The members with an old copy for which no leader has committed a barrier yet.
     private final Set<MemberId> abstaining = new HashSet<>();
 
+    /// The members with an old copy that have not yet reported that they abstain.
+    private final Set<MemberId> unaware = new HashSet<>();
+
     private final Set<Long> led = new HashSet<>();
 
     /// The position of the last log entry of each member. The next field has that position at the
@@ -88,6 +92,9 @@ public final class RaftSafetyCheck implements SimNetwork.Observer {
 
     @Override
     public void sent(MemberId from, MemberId to, PeerMessage message) {
+        if (message instanceof PeerMessage.PromiseReport report && report.standing() instanceof Standing.Abstaining) {
+            unaware.remove(from);
+        }
         if (!(message instanceof PeerMessage.Consensus(var inner))) {
             return;
         }
@@ -108,7 +115,11 @@ public final class RaftSafetyCheck implements SimNetwork.Observer {
             case RaftMessage.VoteReply reply
             when !reply.isPreVote() && reply.isGranted() -> vote(from, reply.term(), to);
             case RaftMessage.VoteReply reply when !reply.isPreVote() -> refuse(from, reply.term(), to);
-            case RaftMessage.AppendRequest request -> lead(new LeaderTerm(from, request.term()), request);
+            case RaftMessage.AppendRequest request -> {
+                Checks.require(
+                        !abstaining.contains(from), () -> "member " + from + " leads on an old copy of its disk");
+                lead(new LeaderTerm(from, request.term()), request);
+            }
             case RaftMessage.AppendReply reply
             when reply.isAccepted() -> acknowledge(from, reply.term(), reply.matchIndex());
             case RaftMessage.BarrierRequest _ ->
@@ -129,6 +140,7 @@ public final class RaftSafetyCheck implements SimNetwork.Observer {
         acknowledged.remove(member);
         reverted.add(member);
         abstaining.add(member);
+        unaware.add(member);
     }
 
     /// Returns whether the sender must still know the message's term after a restart. This holds
@@ -209,7 +221,12 @@ public final class RaftSafetyCheck implements SimNetwork.Observer {
 
     private void vote(MemberId voter, long term, MemberId candidate) {
         Ballot ballot = new Ballot(voter, term);
-        Checks.require(!abstaining.contains(voter), () -> "member " + voter + " votes on an old copy of its disk");
+        // The chance `campaign-unasked` skips the pre-vote, and so lets a member campaign before it has heard from any
+        // peer. That is harmless as long as it does not win.
+        boolean isUnasked = voter.equals(candidate) && unaware.contains(voter);
+        Checks.require(
+                isUnasked || !abstaining.contains(voter),
+                () -> "member " + voter + " votes on an old copy of its disk");
         if (forgotten.remove(ballot)) {
             votes.remove(ballot);
         }
