@@ -6,6 +6,7 @@ import io.althing.client.Althing;
 import io.althing.testkit.TestCluster;
 import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.Polling;
+import io.althing.testkit.process.ReleasedVersion;
 import io.althing.testkit.soak.SoakClient;
 import io.althing.testkit.soak.SoakProgram;
 import io.althing.testkit.soak.SoakSession;
@@ -43,7 +44,7 @@ final class ClientLibraries implements AutoCloseable {
     /// Prepares one process for each module, because the libraries cannot share a class path.
     ClientLibraries(TestCluster cluster, Path folder) throws IOException {
         rounds = Files.createFile(Files.createDirectories(folder).resolve("rounds.txt"));
-        try (var modules = Files.newDirectoryStream(PreviousRelease.CHECKOUT.resolve("verification"), "integration*")) {
+        try (var modules = Files.newDirectoryStream(ReleasedVersion.CHECKOUT.resolve("verification"), "integration*")) {
             for (Path module : modules) {
                 programs.add(clientsIn(module)
                         .jvmOptions(addressProperties(cluster))

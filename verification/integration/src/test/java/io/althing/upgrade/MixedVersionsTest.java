@@ -17,6 +17,7 @@ import io.althing.store.auth.Team;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.testkit.TestCluster;
 import io.althing.testkit.process.Polling;
+import io.althing.testkit.process.ReleasedVersion;
 import io.althing.upgrade.VersionedCluster.Version;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,15 +31,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Members, clients and settings of the [PreviousRelease] meet those of this build.
+/// Members, clients and settings of version 1.0.0 meet those of this build.
 @Tag("thorough")
 class MixedVersionsTest {
+    private static final ReleasedVersion RELEASE = ReleasedVersion.V1_0;
+
     @TempDir
     Path folder;
 
     @Test
     void eachVersionCatchesUpFromASnapshotOfTheOther() throws IOException {
-        var cluster = new VersionedCluster(folder, 3, AddedFeature.copyTo(folder.resolve("plugin")));
+        var cluster = new VersionedCluster(RELEASE, folder, 3, AddedFeature.copyTo(folder.resolve("plugin")));
         try (TestCluster members = cluster.members
                 .withFlags("--snapshot-count=20", "--snapshot-catchup-entries=5")
                 .startAll()) {
@@ -47,13 +50,13 @@ class MixedVersionsTest {
             catchUpFromSnapshot(cluster, 2, Version.OLD);
 
             // One old member holds back the level, and all that it does not know.
-            assertThat(members.metric(0, VersionedCluster.LEVEL)).isEqualTo(PreviousRelease.FEATURE_LEVEL);
+            assertThat(members.metric(0, VersionedCluster.LEVEL)).isEqualTo(RELEASE.featureLevel());
             assertThat(CtlRunner.output("doctor", "--all", cluster.endpointsFlag()))
                     .containsPattern("feature level.*m2|m2.*feature level");
             assertThat(members.page(0, AddedFeature.PAGE)).contains("does not have state machine module added");
             assertThat(CtlRunner.output("log", "key", "--endpoints=" + members.url(2)))
                     .contains("use the client of their version");
-            assertThat(PreviousRelease.ctl("log", "key", "--endpoints=" + members.url(0)))
+            assertThat(RELEASE.ctl("log", "key", "--endpoints=" + members.url(0)))
                     .contains("value-99");
 
             checkTheDataOfTeams(cluster);
@@ -114,11 +117,10 @@ class MixedVersionsTest {
 
     @Test
     void theOldSampleOfVariablesTakesEffectBesideAConfigurationFileOrIsRefused() throws Exception {
-        Map<String, String> variables =
-                Files.readAllLines(PreviousRelease.program().resolve("systemd/althing.env")).stream()
-                        .filter(line -> line.startsWith("ALTHING_"))
-                        .map(line -> line.split("=", 2))
-                        .collect(Collectors.toMap(parts -> parts[0], parts -> parts[1]));
+        Map<String, String> variables = Files.readAllLines(RELEASE.program().resolve("systemd/althing.env")).stream()
+                .filter(line -> line.startsWith("ALTHING_"))
+                .map(line -> line.split("=", 2))
+                .collect(Collectors.toMap(parts -> parts[0], parts -> parts[1]));
         Path file = Files.writeString(folder.resolve("althing.yaml"), "name: second\n");
         List<String> flags = List.of("--config-file=" + file);
 

@@ -52,7 +52,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.function.Executable;
 
-/// An application of the team `mall`. It runs with the SDK of the [PreviousRelease], and keeps its
+/// An application of the team `mall`. It runs with the SDK of the old version, and keeps its
 /// connections, sessions and streams during the whole upgrade.
 public final class SdkApplication implements OpenWork {
     private static final Duration LONG = Duration.ofHours(2);

@@ -17,6 +17,7 @@ import io.althing.testkit.TestCluster;
 import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.FileTrees;
 import io.althing.testkit.process.Polling;
+import io.althing.testkit.process.ReleasedVersion;
 import io.althing.upgrade.VersionedCluster.Version;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,8 +46,9 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.function.Executable;
 
-/// Follows docs/operate/upgrade.md from the [PreviousRelease] to this build. The cluster has three
-/// members, authentication, backups, a standby, and clients of all protocols with open work.
+/// Upgrades a cluster from the oldest [ReleasedVersion] to this build. The cluster has three members,
+/// authentication, backups, a standby, and clients of all protocols with open work. The property
+/// `althing.from` selects another release.
 ///
 /// The tests are the phases of one upgrade. Each of them also runs alone, and reports all its
 /// failed checks.
@@ -55,6 +57,8 @@ import org.junit.jupiter.api.function.Executable;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class UpgradeAndRollbackTest {
     private static final System.Logger LOG = System.getLogger(UpgradeAndRollbackTest.class.getName());
+    private static final ReleasedVersion RELEASE =
+            ReleasedVersion.selected().findFirst().orElseThrow();
     private static final int MEMBERS = 3;
     private static final String PASSWORD = "the password of root";
     private static final Pattern ALARMING =
@@ -103,7 +107,7 @@ class UpgradeAndRollbackTest {
         members.enableAuthentication(PASSWORD);
 
         openWork.add(new ProtocolWork(members, PASSWORD));
-        openWork.add(PreviousRelease.create(OpenWork.class, SdkApplication.class, members.urls(), PASSWORD));
+        openWork.add(RELEASE.create(OpenWork.class, SdkApplication.class, members.urls(), PASSWORD));
         tofu.useBackend(members.url(0), "job").init();
         standby = prepare(
                 "standby",
@@ -127,7 +131,7 @@ class UpgradeAndRollbackTest {
     }
 
     private VersionedCluster prepare(String name, int size, String... flags) throws IOException {
-        var cluster = new VersionedCluster(folder.resolve(name), size);
+        var cluster = new VersionedCluster(RELEASE, folder.resolve(name), size);
         closedLater(cluster.members)
                 .withProtocols(PROTOCOLS)
                 .withFlags(masterKeyFlag, "--bcrypt-cost=4", "--auth-token-ttl=7200")
@@ -164,7 +168,7 @@ class UpgradeAndRollbackTest {
     void theMembersAreUpgradedWithTheWayBackOpen() {
         standby.changeAll(Version.HELD_BACK);
         changeWithAKilledLeader(Version.HELD_BACK);
-        primary.awaitLevel(PreviousRelease.FEATURE_LEVEL);
+        primary.awaitLevel(RELEASE.featureLevel());
     }
 
     @Test
@@ -232,7 +236,7 @@ class UpgradeAndRollbackTest {
         primary.change(1, Version.NEW);
         primary.members.stop(2);
         int victim = primary.members.leader();
-        primary.awaitLevel(PreviousRelease.FEATURE_LEVEL);
+        primary.awaitLevel(RELEASE.featureLevel());
         primary.launch(2, Version.NEW);
         // The leader is the first member that applies the rise. It has not flushed the new formats yet.
         assertThat(Polling.isTrueWithin(

@@ -6,6 +6,7 @@ import io.althing.server.CtlRunner;
 import io.althing.testkit.MemberPages;
 import io.althing.testkit.TestCluster;
 import io.althing.testkit.process.Polling;
+import io.althing.testkit.process.ReleasedVersion;
 import io.althing.testkit.process.ServerProgram;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -27,7 +28,7 @@ final class VersionedCluster {
     static final String LEVEL = "althing_feature_level";
 
     enum Version {
-        /// The [PreviousRelease].
+        /// The release from which the upgrade starts.
         OLD,
         /// This build, with the way back open.
         HELD_BACK,
@@ -40,15 +41,15 @@ final class VersionedCluster {
     /// Prepares members of the old version.
     ///
     /// @param plugins only this build gets them
-    VersionedCluster(Path folder, int size, Path... plugins) throws IOException {
-        ServerProgram old = ServerProgram.in(PreviousRelease.program());
+    VersionedCluster(ReleasedVersion release, Path folder, int size, Path... plugins) throws IOException {
+        ServerProgram old = ServerProgram.in(release.program());
         ServerProgram current = ServerProgram.ofProperty().with(List.of(), List.of(plugins));
         versions = new Version[size];
         Arrays.fill(versions, Version.OLD);
         members = TestCluster.ofProcesses(Files.createDirectories(folder), size, "--warm-up=0")
                 .withToken(folder.getFileName().toString())
                 .withConfigFile(member -> versions[member] == Version.HELD_BACK
-                        ? List.of("--feature-level-max=" + PreviousRelease.FEATURE_LEVEL)
+                        ? List.of("--feature-level-max=" + release.featureLevel())
                         : List.of())
                 .withCommand(member -> (versions[member] == Version.OLD ? old : current)
                         .forShortRuns()

@@ -162,6 +162,8 @@ final class PageShell {
                 LAUNCHER.replace("$TEST_FILES", files.toString()).replace("$TEST_PORT", Integer.toString(port)));
         StringBuilder script = new StringBuilder(FUNCTIONS);
         for (int i = 0; i < commands.size(); i++) {
+            // An earlier run of this shell may have left a result with the same number.
+            Files.deleteIfExists(files.resolve(i + ".code"));
             script.append(
                     "SECONDS=0; { %s\n} </dev/null >\"$TEST_FILES/%d.out\" 2>&1; echo $? >\"$TEST_FILES/%2$d.code\"\n"
                             .formatted(

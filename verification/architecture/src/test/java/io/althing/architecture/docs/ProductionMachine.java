@@ -11,6 +11,8 @@ import io.althing.server.config.ServerConfig;
 import io.althing.server.config.ServerConfigParser;
 import io.althing.server.config.Settings;
 import io.althing.server.config.UsageException;
+import io.althing.testkit.process.ChildProgram;
+import io.althing.testkit.process.ServerProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,9 +25,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
 /// One machine with the systemd unit of `ops/systemd`. A folder stands for its file system, and its
-/// member runs in this JVM with the flags and variables that the unit gives it. Thread-safe.
+/// member runs with the flags and variables that the unit gives it. The member runs in this JVM,
+/// unless a program has been [installed][#install]. Thread-safe.
 final class ProductionMachine {
-    private static final Path UNIT = Page.CHECKOUT.resolve("ops/systemd/althing.service");
+    static final Path UNIT = Page.CHECKOUT.resolve("ops/systemd/althing.service");
 
     /// The real cost would make each login take a tenth of a second.
     private static final String FAST_PASSWORDS = "--bcrypt-cost=4";
@@ -37,6 +40,10 @@ final class ProductionMachine {
     private final List<String> halts = new CopyOnWriteArrayList<>();
     private volatile AlthingServer server;
     private volatile ServerConfig lastConfig;
+    private Path unitFile = UNIT;
+    private ServerProgram installed;
+    private ServerProgram launched;
+    private Process process;
 
     ProductionMachine(Path root, String name) {
         this.root = root;
@@ -58,11 +65,27 @@ final class ProductionMachine {
         return Path.of(withRealPaths("/etc/althing/althing.yaml"));
     }
 
-    /// Does what `systemctl start althing` does, but fails if the member refuses to start.
+    /// Lets the next start launch this program as a process, with this systemd unit.
+    synchronized void install(ServerProgram program, Path unit) {
+        installed = program;
+        unitFile = unit;
+    }
+
+    /// Returns whether the member's process is alive, and runs the program that was installed last.
+    synchronized boolean runsInstalledProgram() {
+        return process != null && process.isAlive() && launched == installed;
+    }
+
+    /// Returns the file with the output of all processes of the member.
+    Path log() {
+        return home().resolve("member.log");
+    }
+
+    /// Does what `systemctl start althing` does, but fails if a member in this JVM refuses to start.
     ///
     /// @param ofVersion flags that make this build behave like the installed version
     synchronized void start(List<String> ofVersion) throws IOException, UsageException, MemberStartException {
-        if (server != null) {
+        if (server != null || process != null) {
             return;
         }
         Path variablesFile =
@@ -79,9 +102,23 @@ final class ProductionMachine {
                 unit("ExecStart").stream().map(this::withRealPaths).toList();
         List<String> flags = new ArrayList<>(command.subList(command.indexOf("serve") + 1, command.size()));
         flags.addAll(ofVersion);
+        if (installed != null) {
+            launch(flags, variables);
+            return;
+        }
         ServerConfig config = config(flags, variables);
         checkWritable(config);
         serve(config);
+    }
+
+    private void launch(List<String> flags, Map<String, String> variables) throws IOException {
+        launched = installed;
+        process = installed
+                .serve(log(), flags)
+                .withoutEnvironment(_ -> true)
+                .environment(variables)
+                .start()
+                .process();
     }
 
     /// Does what `althing serve` does in a terminal, but returns while the member runs.
@@ -137,7 +174,7 @@ final class ProductionMachine {
 
     /// Returns the words of all lines with this key, in the unit and in the machine's addition to it.
     private List<String> unit(String key) throws IOException {
-        List<String> lines = new ArrayList<>(Files.readAllLines(UNIT));
+        List<String> lines = new ArrayList<>(Files.readAllLines(unitFile));
         Path addition = home().resolve("etc/systemd/system/althing.service.d/backups.conf");
         if (Files.exists(addition)) {
             lines.addAll(Files.readAllLines(addition));
@@ -153,6 +190,14 @@ final class ProductionMachine {
             server.close();
             server = null;
         }
+        if (process != null) {
+            process.destroy();
+            int code = ChildProgram.awaitExit(process);
+            process = null;
+            if (code != 0) {
+                halts.add(name + ": exit code " + code);
+            }
+        }
     }
 
     /// Stops the member without a transfer of the leadership.
@@ -160,6 +205,10 @@ final class ProductionMachine {
         if (server != null) {
             server.stop();
             server = null;
+        }
+        if (process != null) {
+            ChildProgram.kill(process);
+            process = null;
         }
     }
 

@@ -66,7 +66,7 @@ final class ProductionMachines implements PageCluster, AutoCloseable {
         ofVersion = List.of("--feature-level-max=" + FeatureLevel.RELEASED);
     }
 
-    private ProductionMachine machine(String name) {
+    ProductionMachine machine(String name) {
         return machines.computeIfAbsent(name, _ -> new ProductionMachine(root, name));
     }
 

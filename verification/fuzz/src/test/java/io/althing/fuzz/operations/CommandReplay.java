@@ -10,7 +10,7 @@ import io.althing.store.module.StateMachineModules;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/// Applies encoded commands to a new store. It links with this build and with the last release.
+/// Applies encoded commands to a new store. It links with this build and with each release.
 public final class CommandReplay implements ReleasedApplyTest.Replay {
     private final StateMachineModules modules = Features.stateMachines();
     private Store store;

@@ -13,7 +13,7 @@ import io.althing.fuzz.Campaign;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandCodec;
 import io.althing.store.data.Bytes;
-import io.althing.upgrade.PreviousRelease;
+import io.althing.testkit.process.ReleasedVersion;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,11 +28,16 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/// At the feature level of the last release, this build applies generated commands exactly as that
+/// At the feature level of each release, this build applies generated commands exactly as that
 /// release does. Otherwise the members of a mixed cluster would reach different states. The charged
 /// work must be equal too, because it decides whether a large command is refused.
 @Tag("thorough")
+@ParameterizedClass(name = "{0}")
+@MethodSource("io.althing.testkit.process.ReleasedVersion#selected")
 public class ReleasedApplyTest {
     private static final int SEEDS = Integer.getInteger("althing.fuzz.seeds", 1_000);
 
@@ -53,16 +58,19 @@ public class ReleasedApplyTest {
     /// The first example of each kind of difference.
     private final Map<String, String> differences = new TreeMap<>();
 
+    @Parameter
+    ReleasedVersion release;
+
     private Replay released;
 
     @BeforeEach
     void loadTheRelease() throws Exception {
-        released = PreviousRelease.create(Replay.class, CommandReplay.class);
+        released = release.create(Replay.class, CommandReplay.class);
     }
 
     @Test
     void theOperationsOfAllFeaturesHaveTheSameEffect(@TempDir Path directory) throws Exception {
-        GoldenLog log = GoldenLog.read(directory, targets, PreviousRelease.FEATURE_LEVEL);
+        GoldenLog log = GoldenLog.read(directory, targets, release.featureLevel());
         compare(1, log.entries());
         for (long seed : Campaign.seeds(SEEDS)) {
             var run = new FuzzRun(FuzzRun.Start.of(seed, targets, log), targets, log);
