@@ -396,6 +396,7 @@ final class FuzzRun {
         return switch (command) {
             case MembershipChange.Publish publish
             when publish.auditRetentionMillis() != AuditRecord.RETENTION_MILLIS_DEFAULT -> FeatureLevel.SECOND;
+            case AuthChange change -> change.featureLevel();
             case Command.ModuleRequest request -> ValueCodec.levelOf(request.request());
             case Command.RaiseFeatureLevel(int level) -> Byte.toUnsignedInt((byte) level);
             case Command.Batch(var commands) ->
