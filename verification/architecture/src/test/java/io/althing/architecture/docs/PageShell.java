@@ -38,7 +38,8 @@ final class PageShell {
 
     /// Commands that create files at relative paths or start programs need
     /// the shell's folder and output.
-    private static final String LAUNCHER = """
+    private static final String LAUNCHER =
+            """
             #!/usr/bin/env bash
             [ "$1" = ctl ] || exit 0
             case " $* " in
@@ -49,7 +50,8 @@ final class PageShell {
             esac
             shift
             call=$(mktemp -d "$TEST_FILES/call.XXXXXX")
-            cat >"$call/in"
+            # A child of `ctl rolling-restart` inherits the input of the test's JVM, which belongs to Maven.
+            if [ /dev/stdin -ef /proc/TEST_PID/fd/0 ]; then : >"$call/in"; else cat >"$call/in"; fi
             printf '%s\\0' "$@" >"$call/arguments"
             for name in HOME PWD "${!ALTHING_@}"; do printf '%s\\0' "$name=${!name}"; done >"$call/variables"
             exec 3<>"/dev/tcp/127.0.0.1/$TEST_PORT"
@@ -58,7 +60,7 @@ final class PageShell {
             cat "$call/err" >&2
             cat "$call/out"
             exit "${code:-70}"
-            """;
+            """.replace("TEST_PID", Long.toString(ProcessHandle.current().pid()));
 
     /// In a terminal, curl shows no progress, and it reports no failure of HTTP unless it is asked
     /// to. A loop that waits in vain ends the page, and it does so sooner after a failure.
