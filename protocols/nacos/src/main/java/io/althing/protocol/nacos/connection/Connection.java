@@ -67,6 +67,9 @@ public final class Connection {
     private long lastRequest;
 
     @GuardedBy("this")
+    private long openedNanos;
+
+    @GuardedBy("this")
     private boolean isOver;
 
     @GuardedBy("this")
@@ -96,6 +99,11 @@ public final class Connection {
 
     public ClientRoute route() {
         return route;
+    }
+
+    /// Returns the time since the client set up the connection.
+    public synchronized Duration age() {
+        return Duration.ofNanos(System.nanoTime() - openedNanos);
     }
 
     String id() {
@@ -129,6 +137,7 @@ public final class Connection {
     synchronized void open(Description client, StreamObserver<Payload> requests) {
         description = client;
         stream = requests;
+        openedNanos = System.nanoTime();
     }
 
     /// Sends a request that needs no response.

@@ -57,6 +57,10 @@ final class Registrations implements AutoCloseable {
     /// How long the instances of a connection are kept after the connection has ended.
     private static final long GRACE_SECONDS = 5;
 
+    /// A client that connects twice after a failure replaces its first connection within this time.
+    /// It must stay below the 3 s that clients wait for a response.
+    private static final Duration SETTLING_TIME = Duration.ofSeconds(2);
+
     /// A client that is silent for this long is probed. Healthy clients send something every 5 s.
     private static final Duration SILENCE_MAX = Duration.ofSeconds(15);
 
@@ -217,8 +221,28 @@ final class Registrations implements AutoCloseable {
         // If the client loses the permission, the reset of its connection removes its instances.
         Supplier<Runnable> guard = () -> context.revocations()
                 .guard(caller, permission, _ -> context.watchExecutor().execute(connection::reset));
-        return lease(registrant, caller)
-                .thenCompose(lease -> replace(connection, registrant, lease, caller, service, instances, guard));
+        // A client that has reconnected registers instances that still exist. A new client need not wait.
+        CompletableFuture<Boolean> isRepeated =
+                known == null && connection.age().compareTo(SETTLING_TIME) < 0
+                        ? writes.isRegistered(caller, service, instances.getFirst())
+                        : CompletableFuture.completedFuture(false);
+        return isRepeated.thenCompose(mustWait -> lease(registrant, caller)
+                .thenCompose(lease -> replace(connection, registrant, lease, caller, service, instances, guard))
+                .thenCompose(_ -> mustWait ? settled(connection) : CompletableFuture.completedFuture(null)));
+    }
+
+    /// Completes when the client is no longer about to replace this connection.
+    ///
+    /// After a failure, Nacos' Java client can connect twice within a moment. If it receives the
+    /// response to a registration just before it closes the first connection, it never repeats that
+    /// registration on the second one. Without a response, the request fails, and is repeated. The
+    /// client repeats its registrations one by one, and then its subscriptions, so a late response
+    /// to the first one protects them all.
+    private CompletableFuture<Void> settled(Connection connection) {
+        var settled = new CompletableFuture<Void>();
+        long nanos = SETTLING_TIME.minus(connection.age()).toNanos();
+        Background.schedule(context.timers(), () -> settled.complete(null), nanos, TimeUnit.NANOSECONDS);
+        return settled;
     }
 
     private CompletableFuture<Void> replace(

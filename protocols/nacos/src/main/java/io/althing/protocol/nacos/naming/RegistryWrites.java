@@ -18,6 +18,7 @@ import io.althing.platform.TargetNetworks;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.LeaseRules;
+import io.althing.platform.read.Consistency;
 import io.althing.platform.read.StateAccess;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
@@ -60,6 +61,15 @@ final class RegistryWrites {
         var withoutCheck = List.of(put, new RegistryOperation.DeleteCheck(check.id(), RegistryOperation.ANY));
         return registry.read(caller, Naming.toWrite(service), keys -> new RegistryView(keys).check(check.id()) != null)
                 .thenCompose(hasCheck -> write(caller, service, hasCheck ? withoutCheck : List.of(put)));
+    }
+
+    /// Returns whether this member's local state has an instance.
+    CompletableFuture<Boolean> isRegistered(Caller caller, ServiceId service, Instance instance) {
+        return registry.read(
+                caller,
+                Naming.toWrite(service),
+                Consistency.SERIALIZABLE,
+                keys -> new RegistryView(keys).instance(Instances.id(service, instance)) != null);
     }
 
     /// Grants a lease for instances, and returns its id.
