@@ -63,8 +63,11 @@ public final class Archiver implements AutoCloseable {
     private String lastSeen = "";
     private long listedIndex;
 
-    /// At a follower: an applied entry that it waits to see in the backup, and since when.
+    /// At a follower: an applied entry that it waits to see in the backup, the term of the leader
+    /// that it waits for, and since when.
     private long awaitedIndex;
+
+    private long awaitedTerm;
 
     private Instant awaitedSince = Instant.EPOCH;
     private String lastError = "";
@@ -181,7 +184,7 @@ public final class Archiver implements AutoCloseable {
             // If the backup is ahead, a later leader needs the entry at its end to compare the two.
             archivedUpTo(Math.min(end, appliedIndex));
         }
-        checkSeen(appliedIndex);
+        checkSeen(appliedIndex, logStatus.applied().term());
     }
 
     /// Lists the new segments, and returns the index of the last entry that any listing has shown.
@@ -197,7 +200,12 @@ public final class Archiver implements AutoCloseable {
 
     /// Finds out whether the leader's uploads arrive in this member's storage. They do not if each
     /// member has a private folder of the same name.
-    private void checkSeen(long appliedIndex) throws IOException {
+    private void checkSeen(long appliedIndex, long term) throws IOException {
+        if (term != awaitedTerm && !metrics.isUnseen) {
+            // In a rolling restart, several leaders in a row can stop before their next upload.
+            awaitedTerm = term;
+            awaitedSince = clock.instant();
+        }
         Duration waited = Duration.between(awaitedSince, clock.instant()).abs();
         boolean isOverdue = waited.compareTo(policy.interval().multipliedBy(2).plus(UPLOAD_TIME)) > 0;
         boolean isSeen = listedIndex >= awaitedIndex

@@ -640,6 +640,25 @@ class ArchiverTest {
     }
 
     @Test
+    void aFollowerGivesEachNewLeaderTimeForItsFirstUpload() {
+        var follower = new ScriptedLog(CLUSTER);
+        var seen = new ArchiveMetrics();
+        var policy = new BackupPolicy(Duration.ofSeconds(10), Duration.ofHours(1), Duration.ZERO);
+        var following = new Archiver(follower, storage, cipher, policy, seen, () -> now, writer);
+        for (int term = 2; term < 8; term++) {
+            follower.elect(term);
+            follower.depose();
+            following.runOnce();
+            assertThat(seen.isUnseen).isFalse();
+            now = now.plusSeconds(10);
+        }
+
+        now = now.plusSeconds(20);
+        following.runOnce();
+        assertThat(seen.isUnseen).isTrue();
+    }
+
+    @Test
     void damagedMissingAndInvalidSegmentsAreRefused() throws Exception {
         restartWith(FileCipher.NONE);
         log.elect(2);
