@@ -5,7 +5,7 @@
 
   <groupId>io.althing</groupId>
   <artifactId>althing</artifactId>
-  <version>1.1.0</version>
+  <version>1.2.0</version>
   <packaging>pom</packaging>
   <name>Althing</name>
   <description>A replicated coordination platform.</description>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.althing</groupId>
     <artifactId>althing</artifactId>
-    <version>1.1.0</version>
+    <version>1.2.0</version>
     <relativePath>../pom.xml</relativePath>
   </parent>
   <!-- The tools of the build, and a Maven repository with the published modules. The tools run from their sources
@@ -18,6 +18,7 @@
       README.md README.zh.md programs/migrate/src/main/java sdk/go/client.go sdk/python/pyproject.toml</tests.read>
     <!-- `./althing install` sets the user's local repository. -->
     <install.folder>${project.build.directory}/repository</install.folder>
+    <tests.extended.skip>false</tests.extended.skip>
   </properties>
 
   <dependencies>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.althing</groupId>
     <artifactId>althing</artifactId>
-    <version>1.1.0</version>
+    <version>1.2.0</version>
     <relativePath>../pom.xml</relativePath>
   </parent>
   <artifactId>althing-platform</artifactId>

@@ -5,7 +5,7 @@
   <!-- No parent: a program that imports this would import the versions of all libraries that the parent manages. -->
   <groupId>io.althing</groupId>
   <artifactId>althing-bom</artifactId>
-  <version>1.1.0</version>
+  <version>1.2.0</version>
   <packaging>pom</packaging>
   <name>Althing: versions of the published modules</name>
   <licenses>

@@ -54,7 +54,7 @@ x-settings: &settings
   ETCD_AUTO_COMPACTION_RETENTION: ${AUTO_COMPACTION_RETENTION:-1h}
 
 x-member: &member
-  image: ${MEMBER_IMAGE:-althing:1.1.0}
+  image: ${MEMBER_IMAGE:-althing:1.2.0}
   command: [serve, --listen=0.0.0.0]
   # Other settings of the members, and the credentials for S3.
   env_file: [{path: members.env, required: false}]

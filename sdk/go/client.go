@@ -21,7 +21,7 @@ import (
 )
 
 // Version is the version of this module. It is that of the Althing release with which the module was tested.
-const Version = "1.1.0"
+const Version = "1.2.0"
 
 // Options configure a [Client]. Only Endpoints is required.
 type Options struct {

@@ -5,11 +5,15 @@
   <parent>
     <groupId>io.althing</groupId>
     <artifactId>althing</artifactId>
-    <version>1.1.0</version>
+    <version>1.2.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>althing-tasks</artifactId>
   <name>Althing: tasks and actors with Ray's Java API</name>
+
+  <properties>
+    <tests.extended.skip>false</tests.extended.skip>
+  </properties>
 
   <dependencies>
     <dependency>

@@ -19,10 +19,10 @@ public final class FeatureLevel {
     /// The level that this version of the program supports.
     public static final int NEWEST = THIRD;
 
-    /// The newest level that a release has; version 1.1 has level 2. The stored formats and the
+    /// The newest level that a release has; version 1.2 has level 3. The stored formats and the
     /// behaviour of the levels up to this one never change, so each change needs a higher level.
     /// Only tests read this constant, to enforce that rule.
-    public static final int RELEASED = SECOND;
+    public static final int RELEASED = THIRD;
 
     private FeatureLevel() {}
 }

@@ -6,8 +6,8 @@ import io.althing.architecture.docs.PageCommands.Command;
 import io.althing.architecture.docs.PageCommands.Use;
 import io.althing.node.Member;
 import io.althing.server.Main;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.testkit.process.Polling;
+import io.althing.testkit.process.ReleasedVersion;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -61,9 +61,10 @@ final class ProductionMachines implements PageCluster, AutoCloseable {
         PageShell.writeProgram(home.resolve("scp"), SCP);
     }
 
-    /// Holds the members at the feature level of the last release, until a page installs this version.
+    /// Holds the members at the feature level of the previous release, until a page installs this version.
     void installLastRelease() {
-        ofVersion = List.of("--feature-level-max=" + FeatureLevel.RELEASED);
+        int level = List.of(ReleasedVersion.values()).getLast().featureLevel();
+        ofVersion = List.of("--feature-level-max=" + level);
     }
 
     ProductionMachine machine(String name) {

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 /// Writes a Compose file in which one Althing replaces the middleware of another Compose file. It
 /// needs no cluster, and never changes the original.
 public final class ComposeCommand extends CtlCommand {
-    private static final String IMAGE = "althing:1.1.0";
+    private static final String IMAGE = "althing:1.2.0";
 
     private final Argument<Path> original = parameter("FILE", "the Compose file, which is not changed", Path.class);
     private final Argument<String> name = option(
