@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Timeout;
 
 @AlthingTest(members = 3)
 @Timeout(120)
+@Tag("extended")
 class ScheduledJobTest {
     private final List<Althing> clients = new ArrayList<>();
     private final ConcurrentLinkedQueue<Long> ran = new ConcurrentLinkedQueue<>();
@@ -99,6 +100,7 @@ class ScheduledJobTest {
     }
 
     @Test
+    @Tag("thorough")
     void noOtherInstanceRunsTheSlotOfOneThatIsPausedDuringTheJob(TestCluster cluster) throws Exception {
         CountDownLatch began = new CountDownLatch(1);
         CountDownLatch wakesUp = new CountDownLatch(1);

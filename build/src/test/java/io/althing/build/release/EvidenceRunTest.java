@@ -6,10 +6,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs the command as a process, in a small repository whose parts are commands of the shell.
+@Tag("extended")
 class EvidenceRunTest {
     @TempDir
     Path root;

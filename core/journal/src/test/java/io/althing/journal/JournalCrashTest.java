@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +25,7 @@ class JournalCrashTest {
     private static final int SEEDS = 250 * Integer.getInteger("althing.effort", 1);
 
     @Test
+    @Tag("extended")
     void aCrashAnywhereLosesNothingSynced() throws Exception {
         for (long seed = 1; seed <= SEEDS; seed++) {
             new CrashRun(seed).run();

@@ -24,10 +24,12 @@ import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Readers and watchers on their own threads while one thread applies and compacts.
+@Tag("extended")
 class ConcurrentReadersTest {
     private static final int ENTRIES = 10_000 * Integer.getInteger("althing.effort", 1);
     private static final int KEYS = 200;

@@ -32,6 +32,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What the administrators of a team may change, and what is charged to a team.
@@ -468,6 +469,7 @@ class TeamsTest {
     }
 
     @Test
+    @Tag("extended")
     void aTeamThatDeletesManyUsersRevivesNothingAndOutdatesNothingOfAnother() {
         done("", new Command.RaiseFeatureLevel(FeatureLevel.SECOND));
         for (int i = 0; i < 1_002; i++) {

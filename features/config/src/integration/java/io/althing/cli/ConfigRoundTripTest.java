@@ -31,6 +31,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Two properties of all protocols for configuration: a text is read as it was published, and two
 /// names of a protocol never stand for one namespace. The member has no master key.
 @Timeout(300)
+@Tag("extended")
 class ConfigRoundTripTest {
     private static final int SEEDS = 2 * Integer.getInteger("althing.effort", 1);
     private static final String FORM = "application/x-www-form-urlencoded";

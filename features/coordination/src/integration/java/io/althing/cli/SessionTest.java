@@ -15,11 +15,13 @@ import io.althing.testkit.TestCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @AlthingTest
 @Timeout(120)
+@Tag("extended")
 class SessionTest {
     private static Althing labelled(TestCluster cluster, String label) {
         return cluster.connect(AlthingOptions.defaults()

@@ -26,12 +26,14 @@ import java.util.concurrent.locks.Lock;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// A forced release is reported to the holder, and affects nothing else that it holds.
 @AlthingTest(members = 3)
 @Timeout(120)
+@Tag("extended")
 class ForcedOutTest {
     private static final Loss BY_THE_OPERATOR = new Loss(Reason.FORCED_OUT, "operator");
 

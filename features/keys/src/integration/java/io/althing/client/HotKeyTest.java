@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
 /// conflict has cost an attempt is never processed.
 @AlthingTest
 @Timeout(120)
+@Tag("extended")
 class HotKeyTest {
     private static final int ORDERS = 60;
 

@@ -26,9 +26,11 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Eve knows the ids of Ann's key transactions.
+@Tag("extended")
 class TransactionOwnerTest {
     private static TestCluster cluster;
     private static Althing root;

@@ -35,10 +35,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @AlthingTest(members = 3)
+@Tag("extended")
 class ServicesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final String HOST = "10.0.0.1";

@@ -50,9 +50,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@Tag("extended")
 class AuditServiceTest {
     @RegisterExtension
     final NativeFixture fixture = new NativeFixture(

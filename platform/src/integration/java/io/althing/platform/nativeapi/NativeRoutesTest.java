@@ -23,9 +23,11 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The routes and policies that the `.proto` files declare.
+@Tag("extended")
 class NativeRoutesTest {
     private final SoloMember member = new SoloMember();
     private final ProtocolContext context = new ProtocolContext(member, TestOptions.DEFAULT);

@@ -26,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -403,6 +404,7 @@ class AgentProcessTest {
     }
 
     @Test
+    @Tag("extended")
     void agentsFindEachOtherAndRecordAFailureOnce() throws Exception {
         for (int i = 1; i <= 3; i++) {
             member.set(

@@ -13,6 +13,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class GossipSocketsTest {
@@ -44,6 +45,7 @@ class GossipSocketsTest {
     }
 
     @Test
+    @Tag("extended")
     void agentsExchangeTablesOfAnySize() throws Exception {
         try (var one = new Peer("one");
                 var two = new Peer("two")) {

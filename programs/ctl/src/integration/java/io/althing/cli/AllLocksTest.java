@@ -42,6 +42,7 @@ import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.redisson.Redisson;
@@ -56,6 +57,7 @@ import redis.clients.jedis.params.SetParams;
 /// `shop` takes the locks. `sam` administers that team and `rita` may read it, while `bea`
 /// administers another team.
 @Timeout(120)
+@Tag("extended")
 class AllLocksTest {
     private static TestCluster cluster;
     private static Althing root;

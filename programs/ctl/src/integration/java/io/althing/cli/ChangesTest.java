@@ -33,12 +33,14 @@ import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Who has changed what: writes over several protocols, and reads the history with `ctl`.
 @Timeout(120)
+@Tag("extended")
 class ChangesTest {
     private static TestCluster cluster;
     private static Althing root;

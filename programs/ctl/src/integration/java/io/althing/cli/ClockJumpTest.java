@@ -20,12 +20,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Real members whose wall clocks jump by more than the retention of messages.
 @Timeout(180)
+@Tag("extended")
 class ClockJumpTest {
     private static final Duration JUMP = Duration.ofDays(4);
 

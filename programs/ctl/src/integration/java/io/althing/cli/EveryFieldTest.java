@@ -67,6 +67,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -74,6 +75,7 @@ import org.junit.jupiter.api.Timeout;
 /// the SDK and to `ctl`. [FieldTrace] explains how a new field is noticed, and
 /// [FieldCoverageTest] notices new calls and fields that are only stored.
 @Timeout(120)
+@Tag("extended")
 class EveryFieldTest {
     private static final List<Object> DEFAULTS = Arrays.asList(
             null, "", 0, 0L, false, Duration.ZERO, Instant.EPOCH, Bytes.EMPTY, Optional.empty(), List.of(), Map.of());

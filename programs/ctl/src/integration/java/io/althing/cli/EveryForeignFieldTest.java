@@ -34,6 +34,7 @@ import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Continues [EveryFieldTest] for the fields that the SDK cannot set: those that come from another
 /// data centre, from clients of other protocols, and from clients that have stopped.
 @Timeout(180)
+@Tag("extended")
 class EveryForeignFieldTest {
     private static TestCluster remote;
     private static TestCluster cluster;

@@ -24,10 +24,12 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What happens without a request also happens while the leader has all optional protocols off. The
 /// tests of ZooKeeper's, Nacos', Seata's and RocketMQ's clients have such a leader, too.
+@Tag("extended")
 class LeaderWithoutProtocolsTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String NETWORKS = "--health-check-networks=127.0.0.1";

@@ -47,6 +47,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
@@ -54,6 +55,7 @@ import org.junit.jupiter.api.Timeout;
 /// Limits of users, as the SDK, `ctl`, etcd's and ZooKeeper's clients and clients of HTTP meet them. Each
 /// test has a user of its own. A byte a second puts a user into a debt that outlasts the test.
 @Timeout(120)
+@Tag("extended")
 class LimitsTest {
     private static final String PASSWORD = "secret";
     private static final String KILOBYTE = "x".repeat(1_000);

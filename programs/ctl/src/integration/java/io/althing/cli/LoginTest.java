@@ -8,9 +8,11 @@ import io.althing.server.tls.TestAuthority.Issued;
 import io.althing.server.tls.TestAuthority.Wanted;
 import io.althing.testkit.TestCluster;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("extended")
 class LoginTest {
     private @TempDir Path directory;
 

@@ -16,12 +16,14 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /// Diagnosis while authentication is on and a member has no majority. The tests are the phases of
 /// one incident.
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("extended")
 class LostMajorityTest {
     private static final String STATUS = "/v3/maintenance/status";
     private static final String PUT = "{\"key\": \"aw==\", \"value\": \"dg==\"}";

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The shell command of these tests creates a file with the member's name. The test is the
 /// supervisor, which then restarts that member.
 @Timeout(300)
+@Tag("extended")
 class RollingRestartCommandTest {
     private static TestCluster cluster;
 

@@ -33,6 +33,7 @@ import picocli.CommandLine;
 /// To record a new command, add its line to a file, and run the test with `-Dalthing.record=true`.
 /// That never changes an existing recording.
 @Timeout(240)
+@Tag("extended")
 class StableJsonTest {
     private static final Path FILES = Path.of("../../programs/ctl/src/integration/resources/json");
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -65,7 +66,6 @@ class StableJsonTest {
     }
 
     @Test
-    @Tag("extended")
     void otherCommandsPrintTheSameNamesAndTypes() throws IOException {
         Files.writeString(folder.resolve("main.tf"), """
                 resource "terraform_data" "a" { input = { size = 1.5, names = ["x"], none = null } }
@@ -94,7 +94,6 @@ class StableJsonTest {
     }
 
     @Test
-    @Tag("extended")
     void aLiveMigrationPrintsTheSameNamesAndTypes() throws Exception {
         try (var out = Files.newOutputStream(folder.resolve("replaced"))) {
             ReadMigrationItemsRequest.newBuilder().setKind("etcd").build().writeDelimitedTo(out);

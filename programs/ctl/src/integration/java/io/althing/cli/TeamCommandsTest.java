@@ -7,9 +7,11 @@ import io.althing.testkit.TestCluster;
 import io.althing.testkit.process.Polling;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The life of a team through `ctl`.
+@Tag("extended")
 class TeamCommandsTest {
 
     private static String ok(CliRunner ctl, String command) {

@@ -33,6 +33,7 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -278,6 +279,7 @@ class ClientTlsTest {
     }
 
     @Test
+    @Tag("extended")
     void onlyTheOwnerCanReadASelfSignedCertificate() throws Exception {
         Path key = root.resolve("data/fixtures/client/key.pem");
         byte[] first;
@@ -361,6 +363,7 @@ class ClientTlsTest {
     }
 
     @Test
+    @Tag("extended")
     void unfinishedHandshakesDoNotBlockOtherClients() throws Exception {
         List<Socket> half = new ArrayList<>();
         try (TlsTestServer member = start()) {

@@ -25,6 +25,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -125,6 +126,7 @@ class CtlSnapshotTest {
     }
 
     @Test
+    @Tag("extended")
     void anEncryptedSnapshotIsUsedWithItsKey(@TempDir Path folder) throws IOException {
         String status = run("snapshot", "status", file.toString());
         byte[] content = Files.readAllBytes(file);

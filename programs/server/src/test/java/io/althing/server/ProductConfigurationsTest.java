@@ -21,6 +21,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.bouncycastle.util.io.pem.PemObject;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,6 +55,7 @@ class ProductConfigurationsTest {
 
     @ParameterizedTest
     @MethodSource("products")
+    @Tag("extended")
     void aMemberStarts(Product product) throws Exception {
         String text = here(product.text);
         try (AlthingServer server = start(text)) {

@@ -23,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -79,6 +80,7 @@ class UnixSocketTest {
     }
 
     @Test
+    @Tag("extended")
     void theSdkAndCtlConnectToThem() throws Exception {
         String endpoint = "unix://" + clients("a");
         try (AlthingServer _ = start("a", "unix");

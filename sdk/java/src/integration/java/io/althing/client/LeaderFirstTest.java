@@ -9,10 +9,12 @@ import io.althing.testkit.AlthingTest;
 import io.althing.testkit.TestCluster;
 import java.time.Duration;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Requests that go through the log are sent to the leader, whichever member a client prefers.
 @AlthingTest(members = 3)
+@Tag("extended")
 class LeaderFirstTest {
     /// Each client starts with a random member.
     @RepeatedTest(5)

@@ -21,11 +21,13 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 @AlthingTest(flags = {"--auth-token-ttl=1", "--bcrypt-cost=4"})
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("extended")
 class LoginTest {
     private static final AlthingOptions ROOT = AlthingOptions.defaults().login("root", "r00t");
     private static final AlthingOptions READER = AlthingOptions.defaults().login("reader", "secret");

@@ -21,12 +21,14 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What only real worker processes can show: deaths, heaps and class paths.
 @Timeout(180)
+@Tag("extended")
 class ProcessesTest {
     @AfterEach
     void stop() {

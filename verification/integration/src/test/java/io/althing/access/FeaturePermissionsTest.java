@@ -23,12 +23,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// A permission for one feature reaches no name of another. The features come from the server, and
 /// real requests decide what a permission reaches.
 @Timeout(180)
+@Tag("extended")
 class FeaturePermissionsTest {
     private static final Pattern DENIED = Pattern.compile("PERMISSION_DENIED|NOPERM|(?i:permission denied|forbidden)");
     private static final String ROLE = Client.WITHOUT_RIGHTS.role();

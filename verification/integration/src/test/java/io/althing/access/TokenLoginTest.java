@@ -26,9 +26,11 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A token works as the password in every protocol that has one, until it ends.
+@Tag("extended")
 class TokenLoginTest {
     private static final String USER = OTHER_TEAM.user;
     private static final String KEY = "\"b3RoZXI=\"";

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.althing.client.Althing;
 import io.althing.testkit.redis.RespClient;
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class TestClusterTest {
     @Test
     void aProtocolKeepsItsPortWhenItsMemberRestarts() throws IOException {

@@ -11,6 +11,7 @@ import io.althing.store.command.CommandResult;
 import io.althing.store.data.Bytes;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -70,6 +71,7 @@ class AutoCompactionTest {
     }
 
     @Test
+    @Tag("extended")
     void withALongRetentionCompactionRunsEveryHour() {
         MemberId only = start(1, new CompactionPolicy.Periodic(Duration.ofHours(3)));
         long[] atHour = new long[6];

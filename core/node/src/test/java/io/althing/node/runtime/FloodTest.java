@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -105,6 +106,7 @@ class FloodTest {
 
     @ParameterizedTest
     @CsvSource({"1000, 1000, heavy", "40, 65536,"})
+    @Tag("extended")
     void aLeaseWaitsForLittleOfAFloodThatKeepsItsRate(int outstanding, int bytes, String user) {
         var lease =
                 new Client(follower, user == null ? Caller.ANONYMOUS : Caller.of("light"), 1, FloodTest::grantOrRevoke);
@@ -124,6 +126,7 @@ class FloodTest {
 
     @ParameterizedTest
     @CsvSource({"200, 1000, 100, 1000", "4, 500000, 120, 10000"})
+    @Tag("extended")
     void aUserAtAllMembersGetsNoMoreThanOneWithFewRequestsAtOne(int many, int manyBytes, int few, int fewBytes) {
         var light = new Client(follower, Caller.of("light"), few, puts(fewBytes));
         List<Client> heavy = atEachMember(Caller.of("heavy"), many, manyBytes);

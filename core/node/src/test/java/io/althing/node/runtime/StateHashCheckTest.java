@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +23,7 @@ class StateHashCheckTest {
     Path root;
 
     @Test
+    @Tag("extended")
     void aMemberThatDiffersFromTheMajorityStops() {
         VirtualCluster cluster = new VirtualCluster(root, 51, 3, 5);
         MemberId leader = cluster.awaitLeader();

@@ -15,6 +15,7 @@ import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -195,6 +196,7 @@ class RocksDbMergesTest {
     }
 
     @Test
+    @Tag("extended")
     void noRowIsLostOrReturnsWhateverTheSpace() {
         for (int round = 0; round < 12; round++) {
             space.mergeSpaceBytes = random.nextBoolean() ? 0 : Long.MAX_VALUE / 8;

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The web console while access control is enabled, or is being enabled.
@@ -230,6 +231,7 @@ class ConsoleAccessTest {
     }
 
     @Test
+    @Tag("thorough")
     void aLoginOutlastsItsFirstTokenButNotItsPassword() throws Exception {
         gateway.close();
         cluster.close();

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
@@ -70,6 +71,7 @@ class ConsoleViewsTest {
 
     @Test
     @Order(1)
+    @Tag("thorough")
     void eachEmptyListShowsACommandThatFillsIt() throws Exception {
         // The route, and what shows that the list has an entry, by the name of the list.
         Map<String, List<String>> lists = new LinkedHashMap<>();

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// `serve --init`, and `ctl migrate from` with the same files.
 @Timeout(180)
+@Tag("extended")
 class InitialLoadTest {
     private static final InitialDataWriter.Progress PROGRESS = InitialPlan.writer(InitialDataWriter.Progress.class);
     private static final String NACOS_FILE = "/nacos/v1/cs/configs?group=DEFAULT_GROUP&dataId=";

@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -163,6 +164,7 @@ class TracingTest {
     }
 
     @Test
+    @Tag("extended")
     void callsWithoutATraceAreSampledAtTheConfiguredRate() throws Exception {
         run("0", "");
         assertThat(received).isEmpty();

@@ -12,6 +12,7 @@ import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.sec.SECObjectIdentifiers;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import org.bouncycastle.util.io.pem.PemObject;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,7 @@ class PemTest {
 
     @ParameterizedTest
     @CsvSource({"RSA,2048", "EC,256", "EC,384", "EC,521", "Ed25519,0"})
+    @Tag("extended")
     void keysAreReadAsPkcs8(String algorithm, int bits) throws IOException {
         KeyPair keys = TestAuthority.keys(algorithm, bits);
         assertThat(Pem.privateKey(written("PRIVATE KEY", keys.getPrivate().getEncoded())))

@@ -262,6 +262,7 @@ class MembershipTest {
     }
 
     @Test
+    @Tag("thorough")
     void unknownMembersAndOtherDirectoriesAreRefusedWithInstructions() throws Exception {
         try (AdditionalMember unknownMember = new AdditionalMember(root, "m1", single)) {
             // An empty directory with an old identity might have forgotten votes.

@@ -19,11 +19,13 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// What no command of `kubectl` shows.
+@Tag("extended")
 class KubernetesWireTest {
     /// Leaves out the object that a controller adds to each namespace.
     private static final String OWN = "fieldSelector=metadata.name!=kube-root-ca.crt";

@@ -23,9 +23,11 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Members that are set up for one test, or that it harms.
+@Tag("extended")
 class RedisOperationsTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

@@ -38,6 +38,7 @@ import org.apache.rocketmq.client.java.exception.BadRequestException;
 import org.apache.rocketmq.client.java.exception.NotFoundException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -311,6 +312,7 @@ class RocketMqClientTest {
     }
 
     @Test
+    @Tag("thorough")
     void theSenderIsAskedAboutATransactionWithoutDecision() throws Exception {
         cluster.createTopic("payments", "TRANSACTIONAL");
         BlockingQueue<String> asked = new LinkedBlockingQueue<>();

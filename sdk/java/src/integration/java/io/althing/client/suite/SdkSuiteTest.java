@@ -427,6 +427,7 @@ class SdkSuiteTest {
 
     /// Two tokens in a row outlast the TTL, so the sessions survive only through their heartbeats.
     @Test
+    @Tag("thorough")
     void anApplicationAtAFollowerSurvivesTheExpiryOfItsToken() {
         drivers.each(driver -> driver.connect(cluster.oneFollower(), cluster.options(TIMEOUT_SECONDS, 18)));
         var applications = startApplications();

@@ -25,6 +25,7 @@ class KeysRunTest {
     }
 
     @Test
+    @Tag("thorough")
     void aSeedAlwaysGivesTheSameRun() {
         assertThat(KeysRun.run(5)).isEqualTo(KeysRun.run(5));
     }

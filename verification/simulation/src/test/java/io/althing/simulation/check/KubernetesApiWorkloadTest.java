@@ -9,10 +9,12 @@ import io.althing.simulation.script.ScriptText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Clients of the Kubernetes API in a small cluster whose leader is cut off for a while.
+@Tag("extended")
 class KubernetesApiWorkloadTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2})

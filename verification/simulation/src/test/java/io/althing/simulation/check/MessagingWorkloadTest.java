@@ -25,11 +25,13 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Messages on one store: many more than a simulated cluster delivers in the same time. Requests or
 /// their responses are lost.
+@Tag("extended")
 class MessagingWorkloadTest implements MessagingMembers {
     private static final long SECOND = 1_000_000_000L;
     private static final int PRODUCERS = 4;

@@ -41,6 +41,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -148,6 +149,7 @@ class TransactionWorkloadTest implements TransactionMembers, SimProcess.ExitHand
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2})
+    @Tag("extended")
     void allTransactionsEndAsTheyWereDecided(long seed) {
         run(seed, false);
     }
@@ -161,6 +163,7 @@ class TransactionWorkloadTest implements TransactionMembers, SimProcess.ExitHand
 
     @ParameterizedTest
     @ValueSource(longs = 1)
+    @Tag("extended")
     void quickTransactionsOfSeataEndAsTheyWereDecided(long seed) {
         apply(new Command.RaiseFeatureLevel(FeatureLevel.NEWEST));
         hasIssuedIds = true;

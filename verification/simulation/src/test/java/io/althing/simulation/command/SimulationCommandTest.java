@@ -47,6 +47,7 @@ class SimulationCommandTest {
     }
 
     @Test
+    @Tag("thorough")
     void coloursAndMessagesAreOptional() {
         assertThat(run("--seed", SHORT_SEED, "--trace", "--messages", "--colour").text)
                 .contains("\u001b[2m", "is alive; committed is", "asks for a vote in term 2");

@@ -91,6 +91,7 @@ class SimulationSeedsTest {
     }
 
     @Test
+    @Tag("thorough")
     void aSeedGivesTheSameRunInEveryJvm() throws IOException {
         List<Long> seeds = List.of(9L, 14L);
         List<String> here = seeds.stream()

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -189,6 +190,7 @@ class ConfigImportTest {
     }
 
     @Test
+    @Tag("extended")
     void recordsAndValuesFollowReleases(TestCluster cluster, Althing althing) throws Exception {
         ConfigName name = ConfigName.of("live", "application");
         publish(althing, name, Format.YAML, "base: 5\nlimits.per-second: ${base}\ngreeting: hello\ntimeout: 2s\n");
@@ -252,6 +254,7 @@ class ConfigImportTest {
     }
 
     @Test
+    @Tag("extended")
     void anApplicationStartsOnItsSnapshotWithoutTheCluster(TestCluster cluster, Althing althing, @TempDir Path folder)
             throws Exception {
         publish(althing, ConfigName.of("offline", "application"), Format.PROPERTIES, "pool.size=9");

@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.integration.support.locks.DistributedLock;
@@ -140,6 +141,7 @@ class AlthingLockRegistryTest {
     }
 
     @Test
+    @Tag("extended")
     void aRenewedHoldDoesNotEnd() throws Exception {
         DistributedLock lock = registry.obtain("f");
         lock.lock(Duration.ofSeconds(5));

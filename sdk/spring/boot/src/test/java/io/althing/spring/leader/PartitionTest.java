@@ -6,12 +6,14 @@ import io.althing.spring.boot.Contexts;
 import io.althing.spring.leader.LeadershipLost.Reason;
 import io.althing.testkit.AlthingTest;
 import io.althing.testkit.TestCluster;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 @AlthingTest(members = 3)
 @Timeout(120)
+@Tag("extended")
 class PartitionTest {
     private static ApplicationContextRunner only(TestCluster cluster, int member) {
         return Contexts.plain()

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.http.client.reactive.JdkClientHttpConnector;
@@ -106,6 +107,7 @@ class PropagationTest {
     }
 
     @Test
+    @Tag("extended")
     void webClient() throws Exception {
         WebClient.Builder builder = WebClient.builder().clientConnector(new JdkClientHttpConnector());
         new WebClientHeaders().postProcessAfterInitialization(builder, "builder");
