@@ -36,6 +36,9 @@ final class MeasuredMember implements Subject, AutoCloseable {
     /// How long that write may wait, also if the member computes nothing.
     private static final Duration STALL_MAX = Duration.ofSeconds(30);
 
+    /// A write that takes this long is printed, so that a replay shows how near it comes to a finding.
+    private static final long SLOW_WRITE_MILLIS = 1_000;
+
     /// What a sequence may cost, and a second more for each request.
     private static final Duration CPU_MAX = Duration.ofSeconds(10);
 
@@ -203,6 +206,9 @@ final class MeasuredMember implements Subject, AutoCloseable {
         private Duration writeCpu;
         private Thread write;
 
+        /// Why that write has failed last; empty if it has had no response.
+        private volatile String writeFailure = "";
+
         Probe(Sequence sequence, boolean isThorough) throws IOException {
             this.sequence = sequence;
             this.isThorough = isThorough;
@@ -288,19 +294,26 @@ final class MeasuredMember implements Subject, AutoCloseable {
             if (cpu.minus(writeCpu).compareTo(STALL_CPU_MAX) > 0
                     || since(writeNanos).compareTo(STALL_MAX) > 0) {
                 return "a write of another user has waited for "
-                        + since(writeNanos).toSeconds() + " s, and still waits";
+                        + since(writeNanos).toSeconds() + " s, and still waits" + writeFailure;
             }
             boolean isTooLong = cpu.compareTo(CPU_MAX.plusSeconds(sequence.requests())) > 0;
             return isTooLong ? COMPUTED + cpu.toSeconds() + " s, and goes on" : "";
         }
 
         private void writeAsOtherUser() {
+            long sentNanos = System.nanoTime();
+            writeFailure = "";
             while (!Thread.currentThread().isInterrupted()) {
                 try {
                     target.call("/v3/kv/put", "{\"key\":\"b3RoZXI=\"}");
+                    long millis = since(sentNanos).toMillis();
+                    if (millis >= SLOW_WRITE_MILLIS) {
+                        System.out.println("A write of another user took " + millis + " ms beside " + sequence.grown());
+                    }
                     return;
-                } catch (IOException | AssertionError _) {
+                } catch (IOException | AssertionError e) {
                     // The write has timed out or was refused, so its user still waits.
+                    writeFailure = " after " + e.toString().replace('\n', ' ');
                     LockSupport.parkNanos(Duration.ofMillis(SUPERVISION_MILLIS).toNanos());
                 } catch (InterruptedException _) {
                     return;
