@@ -115,7 +115,7 @@ final class MemberSelector {
 
     /// Runs a blocking name resolution on a new thread. gRPC's default executor is avoided, because
     /// creating it takes longer than a request.
-    private static void resolve(Runnable task) {
+    static void resolve(Runnable task) {
         Thread thread = new Thread(task, "althing-resolver");
         thread.setDaemon(true);
         thread.start();

@@ -13,12 +13,17 @@ import java.io.BufferedInputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /// A unary gRPC-Web call over its own HTTP/1.1 connection.
@@ -112,7 +117,7 @@ final class WebCall<Q, A> extends ClientCall<Q, A> {
     /// Connects to the first address of the host that accepts the connection.
     private Socket connect() throws IOException {
         IOException failure = new IOException("there is no address of " + channel.endpoint.getHost());
-        for (InetAddress address : InetAddress.getAllByName(channel.endpoint.getHost())) {
+        for (InetAddress address : resolve()) {
             Socket next = nextSocket();
             try {
                 next.connect(new InetSocketAddress(address, channel.endpoint.getPort()), remainingMillis());
@@ -124,6 +129,23 @@ final class WebCall<Q, A> extends ClientCall<Q, A> {
             }
         }
         throw failure;
+    }
+
+    /// Looks up the host within the call's deadline. A lookup cannot be interrupted, and takes 10 s
+    /// if a name server does not respond. Docker asks its outer name server for a stopped container.
+    private InetAddress[] resolve() throws IOException {
+        var lookup = new FutureTask<>(() -> InetAddress.getAllByName(channel.endpoint.getHost()));
+        MemberSelector.resolve(lookup);
+        try {
+            return lookup.get(remainingMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof IOException known ? known : new IOException(e.getCause());
+        } catch (TimeoutException e) {
+            throw new UnknownHostException(channel.endpoint.getHost() + ": the name was not resolved in time");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException();
+        }
     }
 
     private synchronized Socket nextSocket() throws IOException {
