@@ -1,5 +1,6 @@
 package io.althing.acceptance.reach.client;
 
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +21,12 @@ public final class DnsUse implements ClientUse {
     public void run(Target target, String value) throws Exception {
         List<Resolver> servers = new ArrayList<>();
         for (String address : target.addresses(8600)) {
-            var server = new SimpleResolver(Target.socket(address));
+            InetSocketAddress socket = Target.socket(address);
+            if (socket.isUnresolved()) {
+                // A stopped container has no name. A real resolver is given addresses, and skips one that is silent.
+                continue;
+            }
+            var server = new SimpleResolver(socket);
             server.setTCP(target.client().equals("dns-tcp"));
             server.setTimeout(Duration.ofSeconds(2));
             servers.add(server);
