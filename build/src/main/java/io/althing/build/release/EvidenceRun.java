@@ -37,6 +37,11 @@ public final class EvidenceRun {
     /// The exit codes after SIGHUP, SIGINT and SIGTERM. A part can get the signal before this process.
     private static final Set<Integer> INTERRUPTED = Set.of(129, 130, 143);
 
+    /// These folders do not depend on the code, and take a quarter of an hour to fill.
+    private static final String OLDER_RELEASES = "/target/releases/";
+
+    private static final String INPUTS_OF_IMAGES = "/target/release-inputs/";
+
     private static final String STATUS = "--status";
     private static final String NIGHTLY = "--nightly";
 
@@ -207,9 +212,11 @@ public final class EvidenceRun {
 
     /// Checks the commit out. The build of the last part stays only if it is of the same code.
     private void prepare(Path clone) throws IOException {
-        if (!Files.exists(clone.resolve(".git/index")) || !codeOf(clone, "HEAD").equals(code)) {
+        if (!Files.exists(clone.resolve(".git/index"))) {
             programs.run("rm", "-rf", clone);
             programs.run("git", "clone", "--quiet", "--shared", "--no-checkout", checkout, clone);
+        } else if (!codeOf(clone, "HEAD").equals(code)) {
+            programs.run("git", "-C", clone, "clean", "-dffqx", "-e", OLDER_RELEASES, "-e", INPUTS_OF_IMAGES);
         }
         programs.run("git", "-C", clone, "checkout", "--quiet", "--force", "--detach", commit);
     }
