@@ -3,6 +3,7 @@ package io.althing.simulation.check;
 import io.althing.simulation.cluster.SimMember;
 import io.althing.simulation.cluster.SimScheduler;
 import io.althing.store.StoreView;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
@@ -48,6 +49,7 @@ public final class HistoryRecorder {
     private long observed;
     private long appliedMillis;
     private boolean isSteady;
+    private long thirdLevelRevision = Long.MAX_VALUE;
 
     /// Creates a recorder for one keyspace.
     ///
@@ -84,6 +86,9 @@ public final class HistoryRecorder {
             isSteady = store.time().isSteady();
             millisByRevision.put(store.revision(), appliedMillis);
         }
+        if (store.membership().featureLevel() >= FeatureLevel.THIRD) {
+            thirdLevelRevision = Math.min(thirdLevelRevision, store.revision());
+        }
         MemberWatch memberWatch = memberWatches.get(member.id.value());
         if (memberWatch != null && memberWatch.life == member.incarnation()) {
             takeEvents(member, memberWatch);
@@ -93,6 +98,12 @@ public final class HistoryRecorder {
         memberWatches.put(member.id.value(), first);
         takeEvents(member, first);
         checkKeys(member);
+    }
+
+    /// Returns the first revision at which a member was seen with feature level 3. All later
+    /// revisions were applied with that level. A new cluster rises only when all members have run.
+    public long thirdLevelRevision() {
+        return thirdLevelRevision;
     }
 
     /// Checks that a member that has just started has exactly the keys that the history has at its

@@ -68,7 +68,7 @@ class ConfigCheckTest {
                         .add(event));
             }
         }
-        var check = new ConfigCheck(history, requests);
+        var check = new ConfigCheck(history, 0, requests);
         check.check(calls);
         assertThat(check.checked()).isGreaterThan(REQUESTS);
     }

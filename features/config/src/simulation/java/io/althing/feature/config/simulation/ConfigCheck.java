@@ -45,6 +45,7 @@ public final class ConfigCheck {
     private static final List<ConfigClient> CLIENTS = List.of(ConfigClient.NONE, ConfigUsers.TESTER);
 
     private final SortedMap<Long, List<KeyEvent>> history;
+    private final long thirdLevelRevision;
     private final ConfigUsers requests;
     private final KeyspaceReplay keys = new KeyspaceReplay();
     private final ConfigReader reader = new ConfigReader(keys);
@@ -55,8 +56,10 @@ public final class ConfigCheck {
     private final TreeSet<String> released = new TreeSet<>();
     private long checked;
 
-    public ConfigCheck(SortedMap<Long, List<KeyEvent>> history, ConfigUsers requests) {
+    /// @param thirdLevelRevision all later revisions were applied with feature level 3
+    public ConfigCheck(SortedMap<Long, List<KeyEvent>> history, long thirdLevelRevision, ConfigUsers requests) {
         this.history = history;
+        this.thirdLevelRevision = thirdLevelRevision;
         this.requests = requests;
     }
 
@@ -68,6 +71,8 @@ public final class ConfigCheck {
     /// The state of a namespace at one revision.
     ///
     /// @param canaries the items of each canary, keyed by the canary's release
+    /// @param firstCanaries the own items of each canary that began before the first release. Below
+    ///     feature level 3, its clients receive only these, as in version 1.1
     /// @param dataKeys the decrypted data keys, ordered by number
     private record Seen(
             NamespaceId id,
@@ -75,6 +80,7 @@ public final class ConfigCheck {
             @Nullable Draft draft,
             NamespaceSettings settings,
             SortedMap<Long, SortedMap<String, String>> canaries,
+            SortedMap<Long, SortedMap<String, String>> firstCanaries,
             List<ClientView> clients,
             List<Bytes> dataKeys) {}
 
@@ -86,8 +92,12 @@ public final class ConfigCheck {
     private Seen see(NamespaceId id) {
         var current = reader.current(id);
         var canaries = new TreeMap<Long, SortedMap<String, String>>();
+        var firstCanaries = new TreeMap<Long, SortedMap<String, String>>();
         for (Canary canary : current.canaries()) {
             canaries.put(canary.release(), ofCanary(id, canary, current.release()));
+            if (canary.base() == 0) {
+                firstCanaries.put(canary.release(), ofRelease(id, canary.release()));
+            }
         }
         return new Seen(
                 id,
@@ -95,6 +105,7 @@ public final class ConfigCheck {
                 reader.draft(id),
                 reader.settings(id),
                 canaries,
+                firstCanaries,
                 CLIENTS.stream().map(client -> see(id, client)).toList(),
                 reader.dataKeys(id).stream().map(SimulatedMasterKeys::clear).toList());
     }
@@ -202,7 +213,10 @@ public final class ConfigCheck {
                 // The source may already have been deleted from the history.
                 yield source == null || source.file().equals(release.file());
             }
-            case PROMOTION -> items.equals(before.canaries.get(release.source()));
+            case PROMOTION ->
+                items.equals(before.canaries.get(release.source()))
+                        || (release.revision() <= thirdLevelRevision
+                                && items.equals(before.firstCanaries.get(release.source())));
             case REMOVAL -> reader.current(release.namespace()).equals(CurrentReleases.NONE);
         };
         Checks.require(isAllowed, () -> "must not be released after " + current + ": " + release);

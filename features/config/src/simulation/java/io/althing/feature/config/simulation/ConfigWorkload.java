@@ -113,7 +113,8 @@ final class ConfigWorkload implements Workload {
 
     @Override
     public long check() {
-        var config = new ConfigCheck(context.history(ConfigModule.NUMBER).history(), requests);
+        var recorder = context.history(ConfigModule.NUMBER);
+        var config = new ConfigCheck(recorder.history(), recorder.thirdLevelRevision(), requests);
         config.check(context.recorder().calls());
         return config.checked();
     }
