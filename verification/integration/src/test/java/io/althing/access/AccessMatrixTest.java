@@ -191,26 +191,36 @@ class AccessMatrixTest {
 
     private void attack(Step step) throws Exception {
         for (Client client : List.of(Client.ANONYMOUS, Client.WITHOUT_RIGHTS, Client.OTHER_TEAM)) {
-            prepare(step, client);
-            long revision = cluster.store().revision();
-            String before = stateBesideRows(step);
-            Wire.Reply reply = reply(step, client);
+            Attempt attempt = attempt(step, client);
+            Wire.Reply reply = attempt.reply;
             if (reply.isOk() && !step.mayUse(client)) {
                 fault(step, client, "succeeds", reply.text());
             }
             if (!named(step, reply).isEmpty()) {
                 fault(step, client, "names " + named(step, reply), reply.text());
             }
-            List<String> changes = changesAfter(revision, step.kind.equals("own"));
-            for (int repeat = 0; repeat < 3 && isBackgroundWork(changes); repeat++) {
-                revision = cluster.store().revision();
-                reply(step, client);
-                changes = changesAfter(revision, step.kind.equals("own"));
+            for (int repeat = 0; repeat < 3 && attempt.keepsOtherState && isBackgroundWork(attempt.rows); repeat++) {
+                attempt = attempt(step, client);
             }
-            if (!changes.isEmpty() || !before.equals(stateBesideRows(step))) {
-                fault(step, client, "changes the state", changes.toString());
+            if (!attempt.rows.isEmpty() || !attempt.keepsOtherState) {
+                fault(step, client, "changes the state", attempt.rows.toString());
             }
         }
+    }
+
+    /// @param rows the rows that have changed during a request
+    /// @param keepsOtherState whether the state beside the rows is the same as before the request
+    private record Attempt(Wire.Reply reply, List<String> rows, boolean keepsOtherState) {}
+
+    /// Each attempt is prepared anew, because a request can end ZooKeeper's connection. The session of
+    /// the next connection would then count as a change by the request.
+    private Attempt attempt(Step step, Client client) throws IOException {
+        prepare(step, client);
+        long revision = cluster.store().revision();
+        String before = stateBesideRows(step);
+        Wire.Reply reply = reply(step, client);
+        List<String> rows = changesAfter(revision, step.kind.equals("own"));
+        return new Attempt(reply, rows, before.equals(stateBesideRows(step)));
     }
 
     private Wire.Reply send(Step step, Client client) throws Exception {
