@@ -131,6 +131,7 @@ class ElectedWorkerTest {
     }
 
     @Test
+    @Tag("thorough")
     void theProgramsLeadersFollowEachOther(TestCluster cluster) throws Exception {
         List<String> lines = Output.of(ElectedWorker::main, cluster.endpoints());
         List<String> letters =

@@ -130,6 +130,7 @@ class ScheduledJobTest {
     }
 
     @Test
+    @Tag("thorough")
     void theProgramWritesOneReportPerSecond(TestCluster cluster) throws Exception {
         List<String> lines = Output.of(ScheduledJob::main, cluster.endpoints());
         List<String> reports = lines.stream()

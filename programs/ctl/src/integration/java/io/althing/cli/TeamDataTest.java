@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Two teams have data in every feature. One is restored, exported and deleted, and no row of the
 /// other is written.
 @Timeout(600)
-@Tag("extended")
+@Tag("thorough")
 class TeamDataTest {
     private static final String LARGE = "x".repeat(3_000);
 

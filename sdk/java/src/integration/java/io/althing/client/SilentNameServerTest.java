@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The lookup of a member's name must not keep a client from the other members.
-@Tag("extended")
+@Tag("thorough")
 @EnabledOnOs(OS.LINUX)
 class SilentNameServerTest {
     @ParameterizedTest(name = "short-lived: {0}")

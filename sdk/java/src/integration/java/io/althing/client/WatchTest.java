@@ -89,7 +89,7 @@ class WatchTest {
     }
 
     @Test
-    @Tag("extended")
+    @Tag("thorough")
     void noEventIsLostOrRepeatedWhenMembersRestartRepeatedly(TestCluster cluster) {
         int last = 400;
         List<String> seen = new ArrayList<>();

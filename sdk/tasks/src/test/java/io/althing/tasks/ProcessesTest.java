@@ -132,6 +132,7 @@ class ProcessesTest {
     }
 
     @Test
+    @Tag("thorough")
     void aDriverWithLittleLiveDataKeepsASmallHeap() throws IOException {
         // These are the JVM's defaults on a machine with 16 GiB.
         Process driver = new ProcessBuilder(

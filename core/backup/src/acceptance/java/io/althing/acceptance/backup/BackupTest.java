@@ -27,6 +27,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -148,6 +149,7 @@ class BackupTest {
     }
 
     @Test
+    @Tag("thorough")
     void everyRevisionCanBeRestoredAfterACrashOfTheLeaderAndOfTheCluster() throws IOException {
         try (TestCluster cluster = TestCluster.ofProcesses(
                 root,

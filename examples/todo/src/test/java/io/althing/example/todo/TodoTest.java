@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 
 class TodoTest {
     @Test
+    @Tag("extended")
     void anItemBecomesOverdue() {
         try (TestCluster cluster = TestCluster.start(1)) {
             var channel = ManagedChannelBuilder.forTarget(cluster.endpoint(0).getAuthority())

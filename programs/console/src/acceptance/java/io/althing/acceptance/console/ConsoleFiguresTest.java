@@ -33,6 +33,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The test plays a known activity on a real cluster. It then lets the page read the members' real
 /// responses of fixed moments, under a fixed clock, so that no figure depends on timing. For what a
 /// test cannot dictate, such as memory and latency, the truth is the member's own sample.
+@Tag("thorough")
 class ConsoleFiguresTest {
     private static final int PINGS = 600;
     private static final int FAILURES = 3;

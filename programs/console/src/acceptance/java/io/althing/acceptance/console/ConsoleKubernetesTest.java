@@ -11,10 +11,12 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The page Kubernetes, with the real controllers. The test reports the pods' status, as a node
 /// would.
+@Tag("thorough")
 class ConsoleKubernetesTest {
     private static final String DEPLOYMENT = """
             {apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {replicas: 3,

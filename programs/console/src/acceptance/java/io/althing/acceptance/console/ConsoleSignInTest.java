@@ -14,10 +14,12 @@ import io.althing.testkit.sso.VaultProvider;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Single sign-on in the console, and the page for one's own password and tokens.
+@Tag("thorough")
 class ConsoleSignInTest {
     private static void submit(Page page, Map<String, String> values) {
         Locator dialog = page.getByRole(AriaRole.DIALOG);

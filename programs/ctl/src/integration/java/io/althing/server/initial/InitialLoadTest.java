@@ -142,6 +142,7 @@ class InitialLoadTest {
     }
 
     @Test
+    @Tag("thorough")
     void threeMembersLoadOnceAndNeverAgain() throws IOException {
         try (var cluster = cluster(3).startAll()) {
             IntStream.range(0, 3).forEach(member -> assertHasFiles(cluster, member));

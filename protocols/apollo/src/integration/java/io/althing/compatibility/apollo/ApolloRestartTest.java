@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("extended")
+@Tag("thorough")
 class ApolloRestartTest {
     /// Applications read from the client's memory, which cannot fail. So a request of this test is a
     /// release, and it fails if it does not reach the client.

@@ -16,7 +16,7 @@ import org.apache.http.impl.client.HttpClients;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("extended")
+@Tag("thorough")
 class ConsulRestartTest {
     /// A Consul client has the address of one agent, and cannot use another one while that agent
     /// restarts. So each member has a client, which is used only while its member runs.

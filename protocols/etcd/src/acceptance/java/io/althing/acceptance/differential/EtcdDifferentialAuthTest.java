@@ -19,12 +19,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Access control compared with etcd: requests by several users and without a login, while users,
 /// roles and permissions change and auth is enabled and disabled.
+@Tag("thorough")
 class EtcdDifferentialAuthTest {
     @TempDir
     Path root;
 
     @Test
-    @Tag("thorough")
     void usersHaveTheSamePermissionsWithANewerEtcd() throws IOException {
         usersHaveTheSamePermissions(ReferenceEtcd.V3_6, 12);
     }

@@ -15,12 +15,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Leases, alarms and maintenance requests compared with etcd, among reads and writes that active
 /// alarms refuse.
+@Tag("thorough")
 class EtcdDifferentialOperatorTest {
     @TempDir
     Path root;
 
     @Test
-    @Tag("thorough")
     void leasesBehaveTheSameWithANewerEtcd() throws IOException {
         leasesBehaveTheSame(ReferenceEtcd.V3_6, 22);
     }
@@ -41,7 +41,6 @@ class EtcdDifferentialOperatorTest {
     /// nested transactions when there is no space.
     @ParameterizedTest
     @CsvSource({"V3_6, 33, 1", "V3_6, 34, 2"})
-    @Tag("thorough")
     void maintenanceRequestsHaveTheSameResponses(ReferenceEtcd referenceEtcd, long seed, int alarm) throws IOException {
         Random random = new Random(seed);
         OperatorRequests operators = new OperatorRequests(random, alarm);

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Watchers with every option compared with etcd: their events and the order of these.
+@Tag("thorough")
 class EtcdDifferentialWatchTest {
     /// etcd sends past events only ten times a second, so these tests take a while.
     private static final int STEPS = Math.max(300, ComparedServers.OPERATIONS / 5);
@@ -25,7 +26,6 @@ class EtcdDifferentialWatchTest {
     Path root;
 
     @Test
-    @Tag("thorough")
     void watchersReceiveTheSameWithANewerEtcd() throws IOException {
         watchersReceiveTheSame(ReferenceEtcd.V3_6, 42);
     }

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Producers with the default retries of their clients, while members stop.
-@Tag("extended")
+@Tag("thorough")
 class RocketMqRestartTest {
     private static RocketMqCluster cluster;
 
@@ -96,7 +96,6 @@ class RocketMqRestartTest {
     }
 
     @Test
-    @Tag("thorough")
     void noClassicSendFailsWhenItsMemberIsKilled(@TempDir Path folder) throws Exception {
         try (var members = ClusterCommands.start(TestCluster.ofProcesses(folder, RestartingCluster.MEMBERS))) {
             int leader = members.leader();

@@ -11,7 +11,7 @@ import org.apache.zookeeper.CreateMode;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("extended")
+@Tag("thorough")
 class ZooKeeperRestartTest {
     @Test
     void noRequestOfCuratorFailsAndItsSessionSurvivesARollingRestart() throws Exception {

@@ -451,6 +451,7 @@ class SdkSuiteTest {
     }
 
     @Test
+    @Tag("thorough")
     void anApplicationSurvivesARestartOfAllMembers() {
         checkApplicationsSurvive(() -> {
             IntStream.range(0, 3).forEach(cluster.primary::kill);
@@ -461,6 +462,7 @@ class SdkSuiteTest {
     /// Runs last, because the primary retires.
     @Test
     @Order(Integer.MAX_VALUE)
+    @Tag("thorough")
     void anApplicationSurvivesASwitchToTheStandby() {
         cluster.startStandby();
         checkApplicationsSurvive(cluster::switchToStandby);

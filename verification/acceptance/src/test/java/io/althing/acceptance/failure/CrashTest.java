@@ -32,11 +32,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Members are killed under load, also during compaction and defragmentation: repeating these at the
 /// start must lead to the same history as on other members (etcd's issues 13766, 14685 and 17780).
+@Tag("thorough")
 class CrashTest {
     private static final int WRITERS = 4;
     private static final int WRITES_BETWEEN_KILLS = 150;

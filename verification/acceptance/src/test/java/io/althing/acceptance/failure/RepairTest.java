@@ -129,6 +129,7 @@ class RepairTest {
     }
 
     @Test
+    @Tag("thorough")
     void aDamagedJournalIsRepairedAutomatically() throws Exception {
         write(200);
         int victim = (cluster.leader() + 1) % 3;
@@ -229,6 +230,7 @@ class RepairTest {
     }
 
     @Test
+    @Tag("thorough")
     void aMemberWithADifferentStateStopsAndIsRepaired() throws Exception {
         write(50);
         int victim = cluster.leader();

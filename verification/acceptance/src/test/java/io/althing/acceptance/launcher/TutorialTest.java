@@ -8,6 +8,7 @@ import io.althing.testkit.process.ForeignPrograms;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +29,7 @@ class TutorialTest {
     }
 
     @Test
+    @Tag("thorough")
     void theCommandsOfThePageWork() throws Exception {
         Etcdctl.assumeInstalled();
         ForeignPrograms.find("curl");

@@ -47,6 +47,7 @@ import org.xbill.DNS.Type;
 /// Sets up two teams with one command each, and runs a real client of every protocol for both.
 /// Neither team can read, change, list or starve the other.
 @Timeout(600)
+@Tag("thorough")
 class TwoTeamsTest {
 
     private static final String PASSWORD = "secret";
@@ -196,7 +197,6 @@ class TwoTeamsTest {
     }
 
     @Test
-    @Tag("thorough")
     void theClientsOfEtcdZooKeeperConsulRedisNacosApolloRocketMqSeataAndDnsStayApart() throws Exception {
         TEAMS.forEach(team -> ctl(login(team), "topic create " + team + "%orders"));
         try (Clients shop = Clients.start("shop");

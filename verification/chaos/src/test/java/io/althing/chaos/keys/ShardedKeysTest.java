@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Test;
 
 /// Two real clusters with sharded keys.
 
-@Tag("extended")
+@Tag("thorough")
 class ShardedKeysTest {
     private static final TransactOptions BRIEF = TransactOptions.defaults().withTimeout(Duration.ofSeconds(4));
 

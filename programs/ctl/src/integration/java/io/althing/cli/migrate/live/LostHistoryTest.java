@@ -55,6 +55,7 @@ class LostHistoryTest {
     @EnumSource(
             value = OldSystem.Kind.class,
             names = {"ETCD", "CONSUL"})
+    @Tag("thorough")
     void aSourceThatComesBackEmptyStopsTheMigrationUntilTheOperatorChooses(OldSystem.Kind kind, @TempDir Path folder)
             throws Exception {
         try (var cluster = TestCluster.inJvm(1).withProtocols(kind.label()).startAll();

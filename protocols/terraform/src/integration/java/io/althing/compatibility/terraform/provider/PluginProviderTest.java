@@ -107,6 +107,7 @@ class PluginProviderTest {
     }
 
     @Test
+    @Tag("thorough")
     void hangAndCrashAreNamed() throws Exception {
         try (PluginProvider random = start(program("random"), LIMIT, Duration.ofSeconds(8))) {
             random.configure(Value.object(Map.of()));

@@ -277,6 +277,7 @@ class ConfigImportTest {
     }
 
     @Test
+    @Tag("extended")
     void aMissingNamespaceStopsTheStartUnlessItIsOptional(TestCluster cluster, Althing althing) throws Exception {
         assertThatThrownBy(() -> run(cluster, "--spring.config.import=althing:missing"))
                 .isInstanceOf(ConfigDataResourceNotFoundException.class)
