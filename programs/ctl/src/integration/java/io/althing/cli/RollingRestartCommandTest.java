@@ -110,6 +110,21 @@ class RollingRestartCommandTest {
     }
 
     @Test
+    void aSilentMemberIsNamedBeforeThePlanIsReady() {
+        int follower = (cluster.leader() + 1) % 3;
+        cluster.stop(follower);
+        try {
+            Ran ran = supervise("rolling-restart", touch(), "--dry-run", "--timeout", "3");
+
+            assertThat(ran.err()).containsPattern("m" + follower + " does not respond at \\S+; asking again");
+            assertThat(ran.out()).doesNotContain("asking again");
+        } finally {
+            cluster.restart(follower);
+            Waiting.until(() -> cluster.member(follower).isCaughtUp());
+        }
+    }
+
+    @Test
     void aSecondRunIsRefused() {
         try (Althing althing = cluster.connect();
                 Grant _ = althing.locks()

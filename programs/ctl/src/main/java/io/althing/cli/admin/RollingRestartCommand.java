@@ -61,7 +61,7 @@ final class RollingRestartCommand extends CtlCommand {
                 commonOptions.addresses(),
                 commonOptions::connectForDiagnosis,
                 Duration.ofSeconds(waitSeconds.get()),
-                this::say)) {
+                isDryRun.get() ? commonOptions::printNote : this::say)) {
             List<ObservedMember> plan = restart.plan(began);
             // Build all commands now, so that a name that cannot be inserted fails before the first restart.
             List<String> commands = plan.stream().map(this::commandFor).toList();

@@ -31,6 +31,8 @@ public final class CommandFailure extends RuntimeException {
     private static final String NO_LOCAL_MEMBER =
             "(?s).*http://(127\\.0\\.0\\.1|localhost):\\d+ \\(Connection refused.*";
 
+    private static final String OTHER_ENDPOINTS = "give --endpoints where members serve";
+
     private static final long serialVersionUID = 1;
 
     private final int exitCode;
@@ -66,6 +68,12 @@ public final class CommandFailure extends RuntimeException {
         return exitCode;
     }
 
+    /// Like [#explain], for an address that the cluster has named. Other endpoints would not help there.
+    public static String explainForMember(AlthingException failure) {
+        String text = explain(failure);
+        return text.contains(OTHER_ENDPOINTS) ? String.valueOf(failure.getMessage()) : text;
+    }
+
     /// Returns the message of a failure, with advice for a user at a terminal.
     public static String explain(AlthingException failure) {
         String what = String.valueOf(failure.getMessage());
@@ -74,12 +82,16 @@ public final class CommandFailure extends RuntimeException {
             case UnavailableException _
             when what.contains("certification path") || what.contains("trust anchors") ->
                 "name the authority of the members' certificates with --cacert, or with a --context that has it";
+            // A client of HTTP/2 shows the first bytes of a foreign response. These are "HTTP/".
+            case UnavailableException _
+            when what.contains("485454502f") ->
+                "that port serves only HTTP/1: give --endpoints with a member's client port, which is 2379 by default";
             // The ID of a new member is a hash of its URLs and the current second.
             case RefusedException _
             when what.contains("Peer URLs already exists") || what.contains("member ID already exist") ->
                 "`ctl member list` shows the member with that URL: start it, or remove it first";
             case UnavailableException _ ->
-                "give --endpoints where members serve"
+                OTHER_ENDPOINTS
                         + (what.matches(NO_LOCAL_MEMBER)
                                 ? "; `althing up` starts a local cluster, `althing status` shows it"
                                 : ", check the members' logs and the firewall, or allow more time with --timeout");

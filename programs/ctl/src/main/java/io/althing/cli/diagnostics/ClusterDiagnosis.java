@@ -58,6 +58,7 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
         List<Finding> all = new ArrayList<>();
         members.forEach(each -> all.add(SpaceCheck.sickness(each)
                 .or(() -> ApplyCheck.blockage(each))
+                .or(() -> FeatureLevelCheck.outdated(each, members))
                 .orElseGet(() -> ResponseCheck.of(each, members))));
         all.add(new PeerCheck(members).leader(voters));
         all.add(FeatureLevelCheck.versions(members));
@@ -126,7 +127,7 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
                 : ALARMS.failed(
                         "an alarm is raised: " + String.join("; ", errors),
                         "NOSPACE means that a disk or the quota of etcd's keys is full: follow the advice of the"
-                                + " checks `disk-space` and `size`, and the alarm clears by itself. If neither"
+                                + " checks `disk`, `disk-space` and `size`, and the alarm clears by itself. If none"
                                 + " reports a problem, a client has raised the alarm: run `ctl alarm disarm`."
                                 + " CORRUPT means that a member's data differs: the leader's log names the member"
                                 + " in event=state_differs. Run `ctl member replace` for that member");

@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -16,6 +17,7 @@ import java.util.stream.Collectors;
 final class FeatureLevelCheck {
     private static final String CHECK = "feature-level";
     private static final String MEMBERS = "althing_member_feature_level";
+    private static final String SUPPORTED = "althing_feature_level_max";
     private static final String PROGRAM = "althing_program_feature_level";
 
     private static final Finding.Topic VERSIONS = Finding.about("versions", "cluster");
@@ -49,6 +51,24 @@ final class FeatureLevelCheck {
         return behind.isEmpty()
                 ? List.of(Finding.about(CHECK, "cluster").ok("it uses feature level " + inUse))
                 : behind;
+    }
+
+    /// Reports a member that cannot serve at the cluster's level. It usually refuses to start, but it
+    /// runs and waits if its machine has gone back to a moment before the upgrade.
+    static Optional<Finding> outdated(MemberReport member, List<MemberReport> all) {
+        long supported = (long) member.metrics().sum(SUPPORTED);
+        long inUse = all.stream()
+                .mapToLong(each -> (long) each.metrics().sum("althing_feature_level"))
+                .max()
+                .orElse(0);
+        return member.metrics().has(SUPPORTED) && supported < inUse
+                ? Optional.of(Finding.about("answers", member.name())
+                        .failed(
+                                "it cannot serve, because it supports only feature level " + supported
+                                        + ", and the cluster uses level " + inUse,
+                                "restart it with the version of the other members, and without"
+                                        + " --feature-level-max; the cluster can no longer go back"))
+                : Optional.empty();
     }
 
     /// Compares the members' versions of Althing, and then their versions of etcd's API.

@@ -107,7 +107,7 @@ public record MemberReport(
             // A member that has withdrawn because of its disk, or that is blocked, still reports that in its metrics.
             MetricsSample remaining = memberHttpClient.publicMetrics(endpoint);
             return new MemberReport(
-                    name, endpoint, Optional.empty(), CommandFailure.explain(e), remaining, false, 0, 0);
+                    name, endpoint, Optional.empty(), CommandFailure.explainForMember(e), remaining, false, 0, 0);
         }
         if (status.id() != member.id()) {
             return unreachable(

@@ -214,6 +214,24 @@ class ClusterDiagnosisTest {
     }
 
     @Test
+    void aMemberThatHasGoneBackToAnOlderVersionAndOlderDataIsNamed() {
+        String risen = HEALTHY + "althing_feature_level 3\nalthing_feature_level_max 3\n";
+        MetricsSample old = report(healthy(3), "althing_feature_level 2\nalthing_feature_level_max 2\n", 0)
+                .metrics();
+
+        List<Finding> findings = findings(
+                report(healthy(1), risen, 0),
+                report(healthy(2), risen, 0),
+                new MemberReport("m3", "x:1", Optional.empty(), "no answer", old, false, 0, 0));
+
+        assertThat(findings)
+                .filteredOn(each -> each.check().equals("answers") && each.grade() != Finding.Grade.OK)
+                .singleElement()
+                .matches(each -> each.subject().equals("m3"))
+                .matches(each -> each.advice().startsWith("restart it with the version of the other members"));
+    }
+
+    @Test
     void aMemberThatIsBeingReplacedIsNotToBeReplacedAgain() {
         String replacing = HEALTHY + "althing_member_replacement{name=\"m3\",To=\"4f\"} 1\n";
 

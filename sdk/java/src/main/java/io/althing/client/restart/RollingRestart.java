@@ -68,6 +68,12 @@ public final class RollingRestart implements AutoCloseable {
             // Take the time first, so that a slow response can only make a member seem older.
             now = Instant.now();
             members = observer.observe();
+            if (looks == 0) {
+                // Each further look can take the client's whole timeout.
+                members.stream()
+                        .filter(each -> each.readiness().isEmpty())
+                        .forEach(each -> progress.accept(each.obstacle() + "; asking again"));
+            }
         } while (++looks < LOOKS
                 && members.stream().anyMatch(each -> each.readiness().isEmpty()));
         String refusal = RestartOrder.refusal(members);
