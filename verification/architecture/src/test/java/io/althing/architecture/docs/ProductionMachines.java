@@ -79,6 +79,8 @@ final class ProductionMachines implements PageCluster, AutoCloseable {
             text = "./althing ctl test settings " + name + " '" + text.replace("'", "'\\''") + "'";
         } else if (text.matches("(?s)\\S*althing serve (\\.\\.\\.|…) .*")) {
             text = "./althing ctl test flags " + name + " " + text.split(" ", 4)[3];
+        } else if (text.matches("\\S*althing serve .*--listen=0\\.0\\.0\\.0.*")) {
+            text = startAndStop(name, text);
         } else if (text.startsWith("./althing status ")) {
             text = on(name, text.replace("./althing", "\"$TEST_JAVA\" " + Main.class.getName()));
         } else if (text.matches("(?s)\\S*althing (?!ctl |serve ).*")) {
@@ -94,6 +96,14 @@ final class ProductionMachines implements PageCluster, AutoCloseable {
         return command.withText(
                 "HOME=" + user + "; " + text,
                 command.output().stream().map(line -> on(name, line)).toList());
+    }
+
+    /// Returns a command that tries the flags of a separate member. That member gets an address of its
+    /// own, because on all addresses it would collide with the cluster, and be open to other machines.
+    private String startAndStop(String name, String serve) {
+        String address = networks.getFirst() + "251";
+        return "%s --listen-peer-urls=http://%s:2380 --data-dir=$(mktemp -d -p %s) && %s/althing ctl test stop %s"
+                .formatted(on(name, serve.replace("0.0.0.0", address)), address, root, home, name + "-terminal");
     }
 
     /// Returns a command or its output with the paths and programs of a machine.
