@@ -100,6 +100,12 @@ final class StatusErrors {
                 && text(status).contains("message exceeds maximum size");
     }
 
+    /// Returns whether another member would fail a read in the same way. gRPC also reports a closed
+    /// connection as `UNKNOWN`, but only such a local failure has a cause.
+    static boolean isFinalForReads(Status status) {
+        return (status.getCode() == Status.Code.UNKNOWN && status.getCause() == null) || isAnswerTooLarge(status);
+    }
+
     /// Returns whether the member rejected the request because of load, authentication or
     /// permissions, before executing it. Such an error says nothing about whether an earlier
     /// attempt took effect.

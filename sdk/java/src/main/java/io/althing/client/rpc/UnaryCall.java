@@ -289,8 +289,7 @@ final class UnaryCall<Q, A, T> {
             boolean isUnseen = !sending.isSent()
                     || StatusErrors.isTurnedAway(status)
                     || StatusErrors.isNotExecuted(status, trailers);
-            boolean isFinalForReads = retryMode == RetryMode.READ
-                    && (status.getCode() == Status.Code.UNKNOWN || StatusErrors.isAnswerTooLarge(status));
+            boolean isFinalForReads = retryMode == RetryMode.READ && StatusErrors.isFinalForReads(status);
             if (!isUnseen && (isFinalForReads || !StatusErrors.isAmbiguous(status))) {
                 rpc.members().answered(memberChannel);
                 AlthingException refusal = StatusErrors.refusal(status, named());
