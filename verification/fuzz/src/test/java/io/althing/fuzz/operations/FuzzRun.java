@@ -1,5 +1,9 @@
 package io.althing.fuzz.operations;
 
+import io.althing.feature.redis.state.RedisModule;
+import io.althing.feature.redis.state.RedisOperation;
+import io.althing.feature.redis.state.command.RedisCommand;
+import io.althing.feature.redis.state.command.RedisCommands;
 import io.althing.platform.encoding.ValueCodec;
 import io.althing.platform.state.Refusal;
 import io.althing.platform.state.Row;
@@ -23,6 +27,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -397,19 +402,33 @@ final class FuzzRun {
             case MembershipChange.Publish publish
             when publish.auditRetentionMillis() != AuditRecord.RETENTION_MILLIS_DEFAULT -> FeatureLevel.SECOND;
             case AuthChange change -> change.featureLevel();
-            case Command.ModuleRequest request -> ValueCodec.levelOf(request.request());
+            case Command.ModuleRequest request ->
+                Math.max(ValueCodec.levelOf(request.request()), redisLevelOf(request));
             case Command.RaiseFeatureLevel(int level) -> Byte.toUnsignedInt((byte) level);
             case Command.Batch(var commands) ->
                 commands.stream().mapToInt(FuzzRun::levelOf).reduce(FeatureLevel.FIRST, Math::max);
             case Command.Authenticated named ->
-                named.proofs().isEmpty() ? levelOf(named.command()) : FeatureLevel.SECOND;
+                Math.max(levelOf(named.command()), named.proofs().isEmpty() ? FeatureLevel.FIRST : FeatureLevel.SECOND);
             case Command.Audited audited ->
                 audited.retentionMillis() == AuditRecord.RETENTION_MILLIS_DEFAULT
                         ? levelOf(audited.command())
-                        : FeatureLevel.SECOND;
+                        : Math.max(levelOf(audited.command()), FeatureLevel.SECOND);
             case Command.RecordAudit(var action) when action.isFailedLogin() -> FeatureLevel.SECOND;
             default -> FeatureLevel.FIRST;
         };
+    }
+
+    /// A member refuses a newer command of Redis before it proposes anything. Only a script can call one.
+    private static int redisLevelOf(Command.ModuleRequest request) {
+        if (request.module() != RedisModule.NUMBER
+                || !(RedisModule.MACHINE.operationOf(request) instanceof RedisOperation.Execute execute)) {
+            return FeatureLevel.FIRST;
+        }
+        return execute.commands().stream()
+                .map(words -> words.size() == 0 ? null : RedisCommands.find(words.name()))
+                .filter(Objects::nonNull)
+                .mapToInt(RedisCommand::featureLevel)
+                .reduce(FeatureLevel.FIRST, Math::max);
     }
 
     private <T> T pick(List<T> all) {
