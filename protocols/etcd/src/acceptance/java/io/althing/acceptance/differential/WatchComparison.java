@@ -205,7 +205,9 @@ final class WatchComparison implements AutoCloseable {
         while (!althing.all().equals(etcd.all()) && System.nanoTime() - endNanos < 0) {
             LockSupport.parkNanos(AGAIN_NANOS);
         }
-        assertThat(althing.problem()).as(where).isEmpty();
+        assertThat(althing.problem())
+                .as("%s, after receiving%n%s", where, althing.all())
+                .isEmpty();
         assertThat(althing.all())
                 .as("%s at revision %d", where, comparedServers.revision())
                 .isEqualTo(etcd.all());

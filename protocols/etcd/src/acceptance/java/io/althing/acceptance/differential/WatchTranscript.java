@@ -55,6 +55,10 @@ final class WatchTranscript implements StreamObserver<WatchResponse>, AutoClosea
         }
         boolean isContinuation = continued != null;
         continued = response.getUnknownFields().hasField(FRAGMENT) ? id : null;
+        if (response.getCreated() && !response.getCanceled()) {
+            // A new watcher can have the id of a canceled one, and start at an earlier revision.
+            lastRevision.remove(id);
+        }
         if (response.getCreated() || response.getCanceled()) {
             created += response.getCreated() ? 1 : 0;
             canceled += response.getCanceled() ? 1 : 0;
