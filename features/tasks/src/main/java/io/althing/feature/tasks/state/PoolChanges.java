@@ -26,7 +26,13 @@ public final class PoolChanges {
 
     /// Records a change. Call this after the pool's sessions have been counted.
     static void record(Workspace keys, String pool) {
-        CHANGED.add(keys, ONLY);
+        // All teams write this row, so none is charged for it. The account is part of the state, and version 1.1
+        // charges root too, so a mixed cluster depends on this.
+        if (keys.hasShares()) {
+            keys.runOnAccount(User.account(User.ROOT), () -> CHANGED.add(keys, ONLY));
+        } else {
+            CHANGED.add(keys, ONLY);
+        }
         if (keys.featureLevel() < FeatureLevel.THIRD) {
             return;
         }
