@@ -9,6 +9,7 @@ import io.althing.platform.state.Refusal;
 import io.althing.platform.state.Row;
 import io.althing.store.Store;
 import io.althing.store.auth.RangePermission;
+import io.althing.store.auth.Team;
 import io.althing.store.auth.User;
 import io.althing.store.cluster.AuditRecord;
 import io.althing.store.cluster.FeatureLevel;
@@ -49,6 +50,8 @@ final class FuzzRun {
     private static final int TEXT_MAX = 1_500;
     private static final String ACCEPTED = "";
     static final String NARROW_USER = "ann";
+    private static final RangePermission EVERYTHING =
+            new RangePermission(RangePermission.Access.READ_WRITE, new KeyRange(Bytes.EMPTY, null));
     private static final List<Double> EXTREME_SHARES = List.of(0.002, 0.03, 0.0005, 0.01);
     private static final List<Duration> PAUSES =
             List.of(Duration.ofSeconds(30), Duration.ofMinutes(10), Duration.ofHours(5), Duration.ofDays(40));
@@ -132,6 +135,9 @@ final class FuzzRun {
         apply(new Command.RaiseFeatureLevel(log.featureLevel()));
         clearAlarms();
         users().forEach(this::apply);
+        if (log.featureLevel() < FeatureLevel.NEWEST) {
+            addTeam();
+        }
         if (random.nextBoolean()) {
             apply(new AuthChange.Enable(Bytes.utf8("key")));
         }
@@ -183,16 +189,27 @@ final class FuzzRun {
     /// Returns the commands that add root and [#NARROW_USER]. The permissions of an operation are
     /// computed only for a user that is not root.
     static List<Command> users() {
-        var everything = new RangePermission(RangePermission.Access.READ_WRITE, new KeyRange(Bytes.EMPTY, null));
         return Stream.of(
                         new AuthChange.AddUser(User.ROOT, ""),
                         new AuthChange.GrantRole(User.ROOT, User.ROOT),
                         new AuthChange.AddUser(NARROW_USER, ""),
                         new AuthChange.AddRole(NARROW_USER),
-                        new AuthChange.GrantPermission(NARROW_USER, everything),
+                        new AuthChange.GrantPermission(NARROW_USER, EVERYTHING),
                         new AuthChange.GrantRole(NARROW_USER, NARROW_USER))
                 .<Command>map(change -> new Command.Authenticated(User.ROOT, change))
                 .toList();
+    }
+
+    /// Teams change who is charged for rows, which an older release must see in the same way. So two
+    /// thirds of the runs have a team, and in half of those [#NARROW_USER] belongs to it.
+    private void addTeam() {
+        var team = new Team("shop");
+        var all = List.of(EVERYTHING);
+        Stream.of(
+                        new AuthChange.PutTeam(team.name(), true, all, all, List.of()),
+                        new AuthChange.GrantRole(NARROW_USER, team.role(Team.Rank.ADMIN)))
+                .limit(Math.floorMod(salt, 3))
+                .forEach(change -> apply(new Command.Authenticated(User.ROOT, change)));
     }
 
     private void endLeases() {
