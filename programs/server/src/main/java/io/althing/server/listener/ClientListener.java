@@ -394,7 +394,6 @@ public final class ClientListener implements AutoCloseable {
         if (tls != null) {
             tls.close();
         }
-        optionalTls.close();
         if (tracing != null) {
             tracing.close();
         }
@@ -406,6 +405,8 @@ public final class ClientListener implements AutoCloseable {
     /// Stops the event loops of the connections. The member must be stopped first, because until
     /// then it sends responses, even to closed connections.
     public void stopEventLoops() {
+        // Until the protocols have stopped, a controller can ask for the certificate, which may then be written.
+        optionalTls.close();
         loops.stop(STOP_MILLIS);
     }
 
