@@ -53,6 +53,9 @@ final class ComparedText {
 
     /// The first group of each pattern is kept, and the rest is removed.
     private static final List<Pattern> VARYING = Stream.of(
+                    // These strings come first, because a later pattern could match the end of a random one.
+                    "(?i)()(?=\":\")(?<=handle|page|secret|secretID|certificate|duration|releaseKey|continue"
+                            + "|secretKey)\":\"[^\"]+",
                     // Random values, addresses and dates.
                     "()\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}",
                     "()-?\\b\\p{XDigit}{10,}\\b",
@@ -72,8 +75,6 @@ final class ComparedText {
                     "(?i)()(?=[\"=:])(?<=revision|rev|snapshot|index|millis|seconds|ttl|zxid|token|release|draft"
                             + "|resourceVersion|\\bid|\\bjob|ltime|notificationId|lastContact|scheduled"
                             + "|\"base|\"source|\"permissions)[\"=:\\[ ]+-?\\d*\"?",
-                    "(?i)()(?=\":\")(?<=handle|page|secret|secretID|certificate|duration|releaseKey|continue"
-                            + "|secretKey)\":\"[^\"]+",
                     "(\"token)[\\w.-]{20,}")
             .map(Pattern::compile)
             .toList();

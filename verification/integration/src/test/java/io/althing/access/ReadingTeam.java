@@ -34,6 +34,8 @@ final class ReadingTeam {
                     // The age in a table of Kubernetes' objects.
                     "(,\")(\\d+[ms])+(?=\")",
                     "(per-second\"),\"used\":\"\\d+\"",
+                    // The number of scheduled messages is a total of the cluster.
+                    "(),\"scheduledMessages\":[^,}]+",
                     // The last zxid is a total of the tree. Each response of ZooKeeper has it in its header.
                     "^(\\{\"zxid\":\")\\d+",
                     "(?s)^(error -?\\d+ .{4}).{8}")

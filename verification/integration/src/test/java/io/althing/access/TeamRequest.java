@@ -41,6 +41,7 @@ record TeamRequest(String protocol, String template, String kind, String expecte
     private static final List<Rule> RULES = List.of(
             new Rule("etcd (?!Auth)|terraform|consul .*(/kv/|\"KV\")", "TEAM-", "TEAM/"),
             new Rule("native (Locks|Sess|Work|Count|Rate|Znodes|ConsulK|Stacks|KeyT|Shards)", "TEAM-", "TEAM/"),
+            new Rule("native HeldLocks", "TEAM-", "TEAM/"),
             new Rule("native Changes/.*consul-key|native Activity", "TEAM-", "TEAM/"),
             new Rule("native Messaging/Commit", "TEAM-(?=hidden(key|lock|owner|absent))", "TEAM/"),
             new Rule("native Stacks", "TEAM/(?=hidden(upload|lock))", "TEAM-"),

@@ -165,6 +165,7 @@ final class TeamRun {
             String key = Base64.getEncoder().encodeToString((team + "/hiddenlock/1").getBytes(UTF_8));
             variables.put(team + "_key", key);
             variables.put(team + "_leader", "{key:\"" + key + "\",rev:1}");
+            variables.put(team + "_row", key);
             variables.put(team + "_recall", "zzzzzzzz-zzzzz-id");
             variables.put(team + "_xid", "127.0.0.1:1:999999999999999999");
             variables.put(team + "_handle", "zzzzz-0-0-zzzzzzzz");
