@@ -40,11 +40,13 @@ class FullDiskTest {
 
     private final Random random = new Random(81);
 
+    /// A flush fails if the foreign file takes the last space just after the member has checked it.
+    /// The member then withdraws and returns, which it does only in a process of its own.
     @Test
     @Tag("extended")
     void theRunbookHelpsAMemberWhoseDiskIsCompletelyFull() throws Exception {
         try (var disks = new SmallDisks(folder, 1, 160 * MIB);
-                var cluster = start(TestCluster.inJvm(1), disks)) {
+                var cluster = start(processes(1), disks)) {
             fillAndFollowRunbook(cluster, disks, 32 * MIB, 0);
         }
     }
