@@ -66,7 +66,7 @@ record ArchivePosition(long index, long term, byte[] link) {
         }
         if (full != null && (archivePosition == null || archivePosition.index < full.index())) {
             // A full backup after the last segment must be compared too.
-            ArchivePosition afterFull = after(backup, full, log);
+            ArchivePosition afterFull = after(backup, backupCatalog, full, log);
             archivePosition = archivePosition == null ? afterFull : archivePosition;
         }
         if (archivePosition == null && full != null) {
@@ -122,8 +122,8 @@ record ArchivePosition(long index, long term, byte[] link) {
         return new ArchivePosition(name.lastIndex(), own.getFirst().term(), logSegment.after());
     }
 
-    private static @Nullable ArchivePosition after(Backup backup, FullBackupName name, CommittedLog log)
-            throws IOException {
+    private static @Nullable ArchivePosition after(
+            Backup backup, BackupCatalog backupCatalog, FullBackupName name, CommittedLog log) throws IOException {
         List<LogEntry> own = log.read(name.index(), name.index(), 1);
         if (own.isEmpty()) {
             return null;
@@ -131,12 +131,31 @@ record ArchivePosition(long index, long term, byte[] link) {
         if (backup.read(name).entryTerm() != own.getFirst().term()) {
             throw otherEntry(backup, name.index());
         }
-        // Terms repeat after a cluster has gone back. Its entry is then later than the backup, unless a clock is wrong.
-        boolean isLater = SourceHistory.markOf(own).timeMillis()
-                > name.time().plus(CLOCK_ERROR).toEpochMilli();
-        return isLater
-                ? null
-                : after(backup.clusterId(), name.index(), own.getFirst().term());
+        // Terms repeat after a cluster has gone back. Without a fingerprint, only the time can tell: the cluster's
+        // entry is then later than the backup, unless a clock is wrong.
+        boolean isContinued = backupCatalog.hasFingerprint(name)
+                ? compareFingerprint(backup, name, log)
+                : SourceHistory.markOf(own).timeMillis()
+                        <= name.time().plus(CLOCK_ERROR).toEpochMilli();
+        return isContinued
+                ? after(backup.clusterId(), name.index(), own.getFirst().term())
+                : null;
+    }
+
+    /// Checks that a full backup ends with the entries of this member's log. Returns false if the
+    /// fingerprint is damaged, or if the log no longer has those entries.
+    private static boolean compareFingerprint(Backup backup, FullBackupName name, CommittedLog log) throws IOException {
+        LogFingerprint stored;
+        try {
+            stored = backup.readFingerprint(name);
+        } catch (BackupException _) {
+            return false;
+        }
+        LogFingerprint own = LogFingerprint.of(log, stored.firstIndex(), name.index());
+        if (own != null && !own.isSameAs(stored)) {
+            throw otherEntry(backup, name.index());
+        }
+        return own != null;
     }
 
     /// Checks that the backup's last segment matches this member's log, as far as the log still has

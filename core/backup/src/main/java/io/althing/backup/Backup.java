@@ -91,6 +91,10 @@ public record Backup(BackupStorage storage, long clusterId, FileCipher cipher) {
         return backupManifest;
     }
 
+    LogFingerprint readFingerprint(FullBackupName name) throws IOException {
+        return LogFingerprint.decode(describe(name.fingerprint()), read(name.fingerprint()));
+    }
+
     private void checkCluster(String name, long foundId) throws BackupException {
         if (foundId != clusterId) {
             throw new BackupException(describe(name) + " belongs to another cluster, "

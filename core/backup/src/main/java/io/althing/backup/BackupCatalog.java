@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param unfinished the full backups that have no manifest, because they are in progress or have
 ///     failed
 /// @param segments the log segments, sorted by first index, with their sizes in bytes
-/// @param parts the object names of the parts of each full backup, complete or not
+/// @param parts the object names of the parts and the fingerprint of each full backup, complete or not
 public record BackupCatalog(
         NavigableMap<FullBackupName, Long> fullBackups,
         List<FullBackupName> unfinished,
@@ -43,7 +43,7 @@ public record BackupCatalog(
                 fullBackups.put(full, 0L);
             } else if (full != null) {
                 parts.computeIfAbsent(full, any -> new ArrayList<>()).add(name);
-                bytes.merge(full, each.sizeBytes(), Long::sum);
+                bytes.merge(full, name.equals(full.fingerprint()) ? 0 : each.sizeBytes(), Long::sum);
             }
         }
         fullBackups.replaceAll((full, none) -> bytes.getOrDefault(full, none));
@@ -55,6 +55,10 @@ public record BackupCatalog(
                 unfinished,
                 Collections.unmodifiableNavigableMap(segments),
                 Collections.unmodifiableSortedMap(parts));
+    }
+
+    boolean hasFingerprint(FullBackupName full) {
+        return parts.getOrDefault(full, List.of()).contains(full.fingerprint());
     }
 
     /// Returns the segment that reaches furthest into the log, or null if there is no segment.

@@ -56,6 +56,9 @@ public final class BackupVerification {
             for (int number = 0; number < backupManifest.parts().size(); number++) {
                 bytes += backup.read(backupManifest, number).length;
             }
+            if (backupCatalog.hasFingerprint(name)) {
+                backup.readFingerprint(name);
+            }
         } catch (IOException e) {
             report(e);
         }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /// Writes and reads full backups. A full backup is the store's files, concatenated and then split
 /// into parts.
@@ -22,6 +23,7 @@ final class FullBackup {
     /// Writes a full backup, which is complete when this method returns. After a failure, it tries
     /// to delete the parts that it has written.
     ///
+    /// @param fingerprint null if the log no longer has the last entry of the copy
     /// @param isStopped is checked before each part; if it returns true, this method throws a
     ///     [CancellationException]
     /// @param written is called with the size in bytes of each written object
@@ -29,6 +31,7 @@ final class FullBackup {
             Backup backup,
             FullBackupName name,
             CommittedLog.StoreCopy storeCopy,
+            @Nullable LogFingerprint fingerprint,
             BooleanSupplier isStopped,
             LongConsumer written)
             throws IOException {
@@ -43,6 +46,9 @@ final class FullBackup {
                 byte[] stored = backup.write(name.part(begun++), part);
                 parts.add(BackupManifest.Part.of(stored));
                 written.accept(stored.length);
+            }
+            if (fingerprint != null) {
+                written.accept(backup.write(name.fingerprint(), fingerprint.encode()).length);
             }
             List<BackupManifest.File> files = storeCopy.checkpoint().files().stream()
                     .map(file -> new BackupManifest.File(file.name(), file.sizeBytes()))
@@ -65,6 +71,7 @@ final class FullBackup {
     private static void deletePartial(Backup backup, FullBackupName name, int parts, Exception cause) {
         try {
             backup.delete(name.manifest());
+            backup.delete(name.fingerprint());
             for (int number = 0; number < parts; number++) {
                 backup.delete(name.part(number));
             }

@@ -32,6 +32,10 @@ public record FullBackupName(long index, long term, long revision, Instant time)
         return text() + "/manifest";
     }
 
+    String fingerprint() {
+        return text() + "/fingerprint";
+    }
+
     String part(int number) {
         return String.format(Locale.ROOT, "%s/part-%06d", text(), number);
     }

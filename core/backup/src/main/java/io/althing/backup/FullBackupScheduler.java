@@ -102,7 +102,9 @@ final class FullBackupScheduler {
             return null;
         }
         CommittedLog.StoreCopy storeCopy = copyStore();
+        LogFingerprint fingerprint;
         try {
+            fingerprint = LogFingerprint.endingAt(log, storeCopy.applied().index());
             logUpload.upTo(storeCopy.applied());
         } catch (IOException | RuntimeException e) {
             storeCopy.checkpoint().close();
@@ -113,7 +115,7 @@ final class FullBackupScheduler {
         // time.
         FullBackupName name = new FullBackupName(
                 storeCopy.applied().index(), ledTerm, storeCopy.applied().revision(), clock.instant());
-        running = CompletableFuture.supplyAsync(() -> write(name, storeCopy), writer);
+        running = CompletableFuture.supplyAsync(() -> write(name, storeCopy, fingerprint), writer);
         return ArchivePosition.after(
                 backup.clusterId(),
                 storeCopy.applied().index(),
@@ -143,9 +145,10 @@ final class FullBackupScheduler {
         }
     }
 
-    private FullBackupName write(FullBackupName name, CommittedLog.StoreCopy storeCopy) {
+    private FullBackupName write(
+            FullBackupName name, CommittedLog.StoreCopy storeCopy, @Nullable LogFingerprint fingerprint) {
         try {
-            FullBackup.write(backup, name, storeCopy, () -> isStopped, metrics.bytes::add);
+            FullBackup.write(backup, name, storeCopy, fingerprint, () -> isStopped, metrics.bytes::add);
         } catch (IOException e) {
             throw new UncheckedIOException(String.valueOf(e.getMessage()), e);
         } finally {

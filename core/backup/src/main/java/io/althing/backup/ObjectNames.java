@@ -16,7 +16,8 @@ final class ObjectNames {
     private static final String INDEX = "(\\d{20})";
     private static final String REST = "-t(\\d{1,19})-r(\\d{1,19})-(\\d{8}T\\d{9}Z)";
     private static final Pattern SEGMENT = Pattern.compile("log/" + INDEX + "-" + INDEX + REST);
-    private static final Pattern FULL = Pattern.compile("full/(" + INDEX + REST + ")/(manifest|part-\\d{6})");
+    private static final Pattern FULL =
+            Pattern.compile("full/(" + INDEX + REST + ")/(manifest|fingerprint|part-\\d{6})");
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmssSSS'Z'", Locale.ROOT);
 
     private ObjectNames() {}
@@ -37,8 +38,8 @@ final class ObjectNames {
                         number(found, 1), number(found, 2), number(found, 3), number(found, 4), time(found.group(5))));
     }
 
-    /// Parses the name of a manifest or a part, and returns the full backup that it belongs to.
-    /// Returns null for any other name.
+    /// Parses the name of a manifest, a fingerprint or a part, and returns the full backup that it
+    /// belongs to. Returns null for any other name.
     static @Nullable FullBackupName full(String name) {
         return read(
                 FULL,

@@ -318,7 +318,7 @@ class ArchiverTest {
     void noObjectCanBeChangedReplacedByAnotherOrReplacedByItsUnencryptedContent() throws Exception {
         backUpSome();
         List<String> names = names("");
-        assertThat(names).hasSize(5);
+        assertThat(names).hasSize(6);
         for (String name : names) {
             byte[] good = storage.objects.get(name);
             byte[] content = cipher.decrypt(name, name, good);
@@ -327,7 +327,12 @@ class ArchiverTest {
             byte[] forged = FileCipher.of(new TestKeys().with("k1", 2)).encrypt(name, content);
             for (byte[] bad : List.of(Arrays.copyOf(good, good.length - 1), other, content, forged)) {
                 storage.objects.put(name, bad);
-                assertThatThrownBy(() -> restored(new RestorePoint.Latest())).hasMessageContaining(name);
+                if (name.endsWith("/fingerprint")) {
+                    assertThat(restored(new RestorePoint.Latest())).isEqualTo(state());
+                } else {
+                    assertThatThrownBy(() -> restored(new RestorePoint.Latest()))
+                            .hasMessageContaining(name);
+                }
                 assertThat(BackupVerification.of(backup).faults())
                         .singleElement()
                         .asString()
@@ -555,6 +560,54 @@ class ArchiverTest {
         round();
         assertThat(metrics.isStopped).isFalse();
         assertLatest();
+    }
+
+    /// Both histories have the same terms and the same length, and no entry is later than the backup.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLoneFullBackupOfAnotherHistoryIsNotContinued(boolean endsWithElection) throws Exception {
+        for (long incarnation : List.of(1L, 2L)) {
+            log = new ScriptedLog(CLUSTER, incarnation);
+            log.elect(2);
+            log.put("key of " + incarnation);
+            if (endsWithElection) {
+                log.elect(3);
+            }
+            restartWith(cipher);
+            round();
+        }
+        putSome(5);
+        round();
+
+        assertThat(metrics.isStopped).isTrue();
+        assertThat(names("/log/")).isEmpty();
+        assertThat(names("manifest")).hasSize(1);
+    }
+
+    /// @param fingerprint is `absent` in a full backup of version 1.1
+    @ParameterizedTest
+    @ValueSource(strings = {"intact", "absent", "damaged", "compacted"})
+    void aLoneFullBackupIsContinuedUnlessItsFingerprintCannotBeCompared(String fingerprint) throws Exception {
+        log.elect(2);
+        putSome(5);
+        log.elect(3);
+        round();
+        String name = names("/fingerprint").getFirst();
+        switch (fingerprint) {
+            case "absent" -> storage.objects.remove(name);
+            case "damaged" -> storage.objects.put(name, new byte[1]);
+            case "compacted" -> log.compactTo(log.end() - 1);
+            default -> {}
+        }
+        log.elect(4);
+        putSome(5);
+        restartWith(cipher);
+        round();
+
+        boolean isContinued = fingerprint.matches("intact|absent");
+        assertThat(names("manifest")).hasSize(isContinued ? 1 : 2);
+        assertThat(names("/history/keep-")).hasSize(isContinued ? 0 : 1);
+        assertThat(restored(new RestorePoint.Latest())).isEqualTo(state());
     }
 
     @Test
