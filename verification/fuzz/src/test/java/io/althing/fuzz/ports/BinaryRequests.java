@@ -14,6 +14,8 @@ import io.althing.protocol.rocketmq.remoting.RemotingRequest;
 import io.althing.protocol.rocketmq.remoting.RemotingResult;
 import io.althing.protocol.seata.wire.Frame;
 import io.althing.protocol.seata.wire.ManagerRegistration;
+import io.althing.protocol.seata.wire.MessageReader;
+import io.althing.protocol.seata.wire.ResourceUnregistration;
 import io.althing.protocol.zookeeper.wire.OpCode;
 import io.althing.store.data.Bytes;
 import io.althing.testkit.redis.RespClient;
@@ -41,7 +43,6 @@ import javax.crypto.spec.SecretKeySpec;
 import org.apache.seata.core.protocol.AbstractMessage;
 import org.apache.seata.core.protocol.MessageType;
 import org.apache.seata.core.protocol.RegisterRMRequest;
-import org.apache.seata.serializer.seata.MessageCodecFactory;
 import org.xbill.DNS.Type;
 
 /// Requests of ZooKeeper, Seata, Redis, DNS and classic RocketMQ. Their handshakes and frames are
@@ -189,10 +190,13 @@ record BinaryRequests(FuzzedMember member, Values values) {
     /// @param example such as `GLOBAL_BEGIN JSON`
     Request ofSeata(String example, boolean isDamaged) throws ReflectiveOperationException {
         String[] words = example.split(" ", 2);
-        short type = MessageType.class.getField("TYPE_" + words[0]).getShort(null);
+        // Seata's library does not have this type yet.
+        short type = words[0].equals("UNREG_RM")
+                ? new ResourceUnregistration().getTypeCode()
+                : MessageType.class.getField("TYPE_" + words[0]).getShort(null);
         Class<? extends AbstractMessage> kind = type == MessageType.TYPE_REG_CLT
                 ? ManagerRegistration.class
-                : MessageCodecFactory.getMessage(type).getClass();
+                : MessageReader.emptyMessage(type).getClass();
         byte[] message = encode(GSON.fromJson(words[1], kind));
         if (isDamaged) {
             try {
@@ -244,8 +248,8 @@ record BinaryRequests(FuzzedMember member, Values values) {
         in.readFully(head);
         var body = ByteBuffer.wrap(in.readNBytes(ByteBuffer.wrap(head).getInt(3) - SEATA_HEAD_BYTES));
         short type = body.getShort();
-        AbstractMessage message = MessageCodecFactory.getMessage(type);
-        MessageCodecFactory.getMessageCodec(type, (byte) 1).decode(message, body);
+        AbstractMessage message = MessageReader.emptyMessage(type);
+        Frame.codec(type).decode(message, body);
         String json = GSON.toJson(message);
         return Reply.of(
                 json.contains("\"Success\"") || json.contains("\"identified\":true"),
