@@ -93,12 +93,20 @@ final class ComparedText {
             // Its names depend on when the member has sampled. They are a part of those of /ui/metrics.
             return Boolean.toString(reply.isOk());
         }
+        if (request.startsWith("POST /ui/attention")) {
+            // A finding about a full quota of the cluster is a total. It names the largest users of the reader's team.
+            return reply.isOk() + " foreign: " + text.contains(sent.client().isOfShop() ? "bank" : "shop");
+        }
         if (isTotal(request)) {
             return reply.isOk() + " " + namesIn(text);
         }
         if (request.matches("[HZ]RAND(FIELD|MEMBER) .*") && reply.isOk()) {
             // The item is chosen at random. Other requests of the script list all items of these keys.
             return "is empty: " + text.matches("\\W*(-1|0|nil)?\\W*");
+        }
+        if (request.equals("CLIENT LIST")) {
+            // The list can still have the connection of the last request, which has just been closed.
+            text = text.replaceAll("\\d+|\\$", "").lines().distinct().collect(Collectors.joining("\n"));
         }
         if (request.startsWith("Audit/") && reply.isOk()) {
             return AUDITED_TEAM

@@ -31,6 +31,12 @@ record RedisWire(int port) implements Wire {
             for (String command : request.split(" ; ", -1)) {
                 reply = connection.run(command);
             }
+            if (request.contains("SUBSCRIBE ")) {
+                // The member could notice the closed connection only after the next request.
+                for (String next = connection.run("RESET"); !next.equals("+RESET"); ) {
+                    next = connection.read();
+                }
+            }
             return new Reply(!reply.startsWith("-"), reply);
         }
     }
