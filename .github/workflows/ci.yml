@@ -33,6 +33,12 @@ jobs:
         with:
           go-version-file: sdk/go/internal/driver/go.mod
           cache-dependency-path: sdk/go/internal/driver/go.sum
+      - uses: actions/setup-python@v6
+        with:
+          python-version: '3.15'
+      - uses: actions/setup-node@v5
+        with:
+          node-version: '26'
       # .ci/run installs Consul, Helm, kubectl and other programs with micromamba.
       - uses: mamba-org/setup-micromamba@v2
         with:

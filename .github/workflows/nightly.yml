@@ -58,6 +58,12 @@ jobs:
         with:
           go-version-file: sdk/go/internal/driver/go.mod
           cache-dependency-path: sdk/go/internal/driver/go.sum
+      - uses: actions/setup-python@v6
+        with:
+          python-version: '3.15'
+      - uses: actions/setup-node@v5
+        with:
+          node-version: '26'
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
@@ -107,6 +113,12 @@ jobs:
         with:
           go-version-file: verification/acceptance/src/test/go/go.mod
           cache-dependency-path: '**/go.sum'
+      - uses: actions/setup-python@v6
+        with:
+          python-version: '3.15'
+      - uses: actions/setup-node@v5
+        with:
+          node-version: '26'
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
@@ -162,6 +174,12 @@ jobs:
           distribution: temurin
           java-version: '25'
           cache: maven
+      - uses: actions/setup-python@v6
+        with:
+          python-version: '3.15'
+      - uses: actions/setup-node@v5
+        with:
+          node-version: '26'
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none

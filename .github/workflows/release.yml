@@ -32,6 +32,9 @@ jobs:
         with:
           distribution: temurin
           java-version: '25'
+      - uses: actions/setup-python@v6
+        with:
+          python-version: '3.15'
       - uses: azure/setup-helm@v4
       - name: Install the programs that build and check a release
         run: |

@@ -1,7 +1,7 @@
 // A module of its own, so that users of the client do not depend on database drivers and generators.
 module althing.io/sdk/internal/driver
 
-go 1.26.0
+go 1.27.0
 
 replace althing.io/sdk => ../..
 

@@ -3,25 +3,25 @@
 import threading
 from collections.abc import Callable, Sequence
 from functools import partial
-from typing import Generic, Self, Unpack
+from typing import Self, Unpack
 
 from google.protobuf.message import Message as Request
 
 from . import aio
 from ._bridge import Changes, run, start_worker
 from ._config import ConfigOptions
-from ._handle import H, T
+from ._handle import Handle
 from ._handlers import blocking_result, check_handler
 from ._keys import Attempt, Event, Held, Snapshot
 from ._messages import Consumer, ConsumerOptions, Message, MessageOptions
 from ._sagas import Call, Saga
 from ._services import Instance
 from ._step import step_body
-from ._transport import Options, R
+from ._transport import Options
 from ._turns import HotKeys
 
 
-class _Handle(Generic[H]):
+class _Handle[H: Handle]:
     def __init__(self, handle: H) -> None:
         self._handle = handle
 
@@ -56,7 +56,7 @@ class Lock(_Handle[aio.Lock]):
         return self._handle.held
 
 
-class View(_Handle[aio.View[T]]):
+class View[T](_Handle[aio.View[T]]):
     """A local value that the cluster keeps up to date."""
 
     @property
@@ -136,7 +136,7 @@ class Client:
         """Deletes a key, and returns the revision. Raises LockLostError instead if the lock `held` was lost."""
         return run(self._client.delete(key, held=held))
 
-    def transact(self, body: Callable[[Transaction], T]) -> T:
+    def transact[T](self, body: Callable[[Transaction], T]) -> T:
         """Runs `body` in this thread, commits its changes atomically, and returns its result.
 
         After a conflict, `body` runs again, until the client's timeout. If `body` raises an exception, nothing changes.
@@ -162,7 +162,7 @@ class Client:
         """Returns the value of an election's leader, or None if there is no leader."""
         return run(self._client.leader(name))
 
-    def follow(
+    def follow[T](
         self, application: str, name: str, parse: Callable[[str], T], **options: Unpack[ConfigOptions]
     ) -> View[T]:
         """Follows a configuration file, and waits for its first value. `parse` converts the text, as `json.loads` does.
@@ -231,7 +231,7 @@ class Client:
         start = partial(self._client.participate, name, concurrency=concurrency)
         return Worker(run(start_worker(start, handler)))
 
-    def call(self, method: str, request: Request, response: type[R]) -> R:
+    def call[R: Request](self, method: str, request: Request, response: type[R]) -> R:
         """Makes any unary call of the native API, such as "Messaging.SaveTopic", with the classes in `althing.v1`.
 
         The request is retried only while it certainly has had no effect.
@@ -248,7 +248,7 @@ class Client:
     def __exit__(self, *error: object) -> None:
         self.close()
 
-    def _transact(self, body: Callable[[Transaction], T], message: Message | None, hot: HotKeys | None = None) -> T:
+    def _transact[T](self, body: Callable[[Transaction], T], message: Message | None, hot: HotKeys | None = None) -> T:
         transaction = Transaction(self._client._transport, message, hot)
         while True:
             try:

@@ -7,15 +7,13 @@ import sys
 import threading
 from collections.abc import AsyncGenerator, Awaitable, Callable, Iterator
 from functools import cache
-from typing import Self, TypeVar
+from typing import Self
 
 from ._callbacks import Threads
-from ._handle import T
 from ._handlers import blocking_result
 from ._runtime import claim_process, require_same_process
 from ._worker import Worker
 
-A = TypeVar("A")
 
 _starting = threading.Lock()
 # Only the thread of the event loop changes this set.
@@ -41,7 +39,7 @@ def _loop() -> asyncio.AbstractEventLoop:
     return loop
 
 
-def run(work: Awaitable[T]) -> T:
+def run[T](work: Awaitable[T]) -> T:
     """Waits for the result. An interrupt, such as Ctrl-C, cancels the work."""
 
     async def wait() -> T:
@@ -60,7 +58,9 @@ def run(work: Awaitable[T]) -> T:
         future.cancel()
 
 
-async def start_worker(start: Callable[[Callable[[A], Awaitable[T]]], Worker], handler: Callable[[A], T]) -> Worker:
+async def start_worker[T, A](
+    start: Callable[[Callable[[A], Awaitable[T]]], Worker], handler: Callable[[A], T]
+) -> Worker:
     """Starts a worker whose handlers run in threads of their own, so that they cannot delay heartbeats."""
     threads = Threads("althing-handler")
     try:
@@ -96,10 +96,10 @@ def _stop_workers() -> None:
         run(stop())
 
 
-class Changes(Iterator[T]):
+class Changes[T](Iterator[T]):
     """An iterator that waits for the next change. Any thread may close it, which ends the iteration."""
 
-    def __init__(self, source: AsyncGenerator[T, None]) -> None:
+    def __init__(self, source: AsyncGenerator[T]) -> None:
         self._source = source
         self._pending: asyncio.Future[T] | None = None
 

@@ -10,9 +10,8 @@ from collections.abc import Awaitable, Callable
 from concurrent.futures import Future
 from contextlib import suppress
 from functools import partial
-from typing import Any, TypeVar
+from typing import Any
 
-T = TypeVar("T")
 
 _CLEANUP_SECONDS = 1
 _ERROR_CHARACTERS_MAX = 500
@@ -47,7 +46,7 @@ def shorten(text: str) -> str:
     return text[:_ERROR_CHARACTERS_MAX].encode(errors="replace").decode()
 
 
-async def isolated(callback: Callable[[], Awaitable[T]], interrupt: asyncio.Future[None] | None = None) -> T:
+async def isolated[T](callback: Callable[[], Awaitable[T]], interrupt: asyncio.Future[None] | None = None) -> T:
     """Returns the callback's result, or raises CallbackError. Raises Interrupted if `interrupt` completes first.
 
     The callback has a task of its own. Only so can its own CancelledError be told from a cancellation of the caller.
@@ -103,7 +102,7 @@ class Threads:
         self._calls = 0
         self._grow()
 
-    async def call(self, function: Callable[..., T], *arguments: object) -> T:
+    async def call[T](self, function: Callable[..., T], *arguments: object) -> T:
         """Runs the function in a thread, with the caller's context variables."""
         context = contextvars.copy_context()
         # The future always has a result, because it would alter exceptions such as CancelledError and StopIteration.

@@ -10,7 +10,7 @@ from typing import TypedDict
 from . import errors
 from ._callbacks import CallbackError, Threads, describe, isolated
 from ._copy import LocalCopy
-from ._handle import T, View
+from ._handle import View
 from ._reports import Reports
 from ._stream import Stream
 from ._transport import ATTEMPT_SECONDS, Transport, log
@@ -34,7 +34,7 @@ class ConfigOptions(TypedDict, total=False):
     """The labels by which a canary selects this instance."""
 
 
-class Config(View[T]):
+class Config[T](View[T]):
     """Keeps the last good value if a release cannot be parsed, or if the file is removed."""
 
     def __init__(

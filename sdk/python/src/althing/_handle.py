@@ -2,14 +2,11 @@
 
 import asyncio
 from collections.abc import AsyncGenerator, Callable, Coroutine, Generator
-from typing import Any, Generic, Self, TypeVar
+from typing import Any, Self
 
 from . import errors
 from ._runtime import require_same_process
 from ._transport import Transport
-
-T = TypeVar("T")
-H = TypeVar("H", bound="Handle")
 
 
 class Handle:
@@ -37,7 +34,7 @@ class Handle:
         await self.close()
 
 
-class Opening(Generic[H]):
+class Opening[H: Handle]:
     """A handle that is not open yet. Use it in `async with`, or await it and close the handle yourself."""
 
     def __init__(self, opening: Coroutine[Any, Any, H]) -> None:
@@ -54,7 +51,7 @@ class Opening(Generic[H]):
         await self._handle.__aexit__(*error)
 
 
-class View(Handle, Generic[T]):
+class View[T](Handle):
     """A local value that the cluster keeps up to date."""
 
     _value: T
@@ -71,7 +68,7 @@ class View(Handle, Generic[T]):
         require_same_process()
         return self._value
 
-    async def __aiter__(self) -> AsyncGenerator[T, None]:
+    async def __aiter__(self) -> AsyncGenerator[T]:
         """Yields the value now and after each change, until the view is closed. A slow reader skips older values."""
         seen = 0
         while not self._task.done():

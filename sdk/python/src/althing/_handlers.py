@@ -2,7 +2,6 @@
 
 import inspect
 
-from ._callbacks import T
 
 _GENERATOR = "a function that contains yield does not run when it is called: remove the yield"
 _COROUTINE = "the blocking client cannot run an async function: use althing.aio.Client"
@@ -17,7 +16,7 @@ def check_handler(handler: object, *, is_blocking: bool) -> None:
             raise TypeError(_COROUTINE)
 
 
-def blocking_result(result: T) -> T:
+def blocking_result[T](result: T) -> T:
     """Finds the same mistakes by the result, because a wrapper such as a lambda hides them from `check_handler`."""
     if inspect.iscoroutine(result):
         result.close()

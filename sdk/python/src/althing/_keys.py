@@ -272,7 +272,7 @@ class Attempt:
         return following if time.monotonic() < self._deadline else None
 
 
-async def watch(transport: Transport, prefix: str, revision: int) -> AsyncGenerator[Event, None]:
+async def watch(transport: Transport, prefix: str, revision: int) -> AsyncGenerator[Event]:
     """Yields the changes from `revision` on. Each connection begins at the first revision that is still missing."""
     start, end = _range(prefix)
 

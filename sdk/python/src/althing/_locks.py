@@ -79,7 +79,7 @@ class Session(Handle):
                         attempt_seconds=min(interval, ATTEMPT_SECONDS),
                         on_send=sent.append,
                     )
-            except (TimeoutError, errors.LockLostError):
+            except TimeoutError, errors.LockLostError:
                 return
             except errors.AlthingError as error:
                 if not isinstance(error, errors.UnavailableError):

@@ -2,7 +2,6 @@
 
 import os
 import sys
-import threading
 from collections.abc import Iterator
 from contextlib import contextmanager
 
@@ -56,10 +55,4 @@ def claim_process() -> None:
     """Checks the runtime, and records that this process is about to use gRPC."""
     global _owner
     require_supported()
-    if _owner is None and (3, 12) <= sys.version_info < (3, 12, 3) and not threading.main_thread().is_alive():
-        # gRPC would crash the process.
-        raise RuntimeError(
-            "this version of Python cannot start gRPC's thread after the main thread has returned: "
-            "let the main thread wait for the workers and other threads, or use Python 3.12.3 or newer"
-        )
     _owner = os.getpid()

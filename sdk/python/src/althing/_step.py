@@ -2,14 +2,11 @@
 
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from typing import TypeVar
 
 from . import errors
-from ._callbacks import T
 from ._keys import Attempt
 from ._messages import Message, Postponed
 
-A = TypeVar("A", bound=Attempt)
 
 _OF_CLUSTER = (
     errors.ClosedError,
@@ -21,7 +18,7 @@ _OF_CLUSTER = (
 
 
 @contextmanager
-def step_body(handler: Callable[[Message, A], T], message: Message) -> Iterator[Callable[[A], T]]:
+def step_body[T, A: Attempt](handler: Callable[[Message, A], T], message: Message) -> Iterator[Callable[[A], T]]:
     """Yields the body for a transaction. Raises Postponed if a conflict or an outage has ended its last attempt."""
     last: list[A] = []
 

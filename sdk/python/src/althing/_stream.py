@@ -3,13 +3,12 @@
 import asyncio
 from collections.abc import AsyncGenerator, AsyncIterator, Callable
 from contextlib import aclosing
-from typing import Generic
 
 import grpc.aio
 from google.protobuf.message import Message
 
 from . import errors
-from ._transport import Failure, R, Transport, log, path_of
+from ._transport import Failure, Transport, log, path_of
 
 # Members send a response on each native stream at least every 4 s.
 _SILENCE_SECONDS = 7
@@ -38,7 +37,7 @@ class Connection:
             yield request.SerializeToString()
 
 
-class Stream(Generic[R]):
+class Stream[R: Message]:
     """A stream that begins each connection with the request that `first` returns.
 
     A refusal before the first response ends the stream, and so does the deletion of a consumer's group. Any other
@@ -63,7 +62,7 @@ class Stream(Generic[R]):
         self.reconnects = True
         self.started = False
 
-    async def responses(self) -> AsyncGenerator[R, None]:
+    async def responses(self) -> AsyncGenerator[R]:
         failures, refusal = 0, ""
         while self.reconnects:
             try:
@@ -85,7 +84,7 @@ class Stream(Generic[R]):
             await self._transport.pause(failures)
             failures += 1
 
-    async def _connect(self) -> AsyncGenerator[R, None]:
+    async def _connect(self) -> AsyncGenerator[R]:
         token = await self._transport.token()
         if not self.reconnects:
             return
@@ -115,7 +114,7 @@ class Stream(Generic[R]):
         finally:
             connection.end()
 
-    async def _read(self, call: "grpc.aio.StreamStreamCall[bytes, bytes]") -> object:
+    async def _read(self, call: grpc.aio.StreamStreamCall[bytes, bytes]) -> object:
         if self._probe is None:
             async with asyncio.timeout(_SILENCE_SECONDS):
                 return await call.read()

@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING, TypedDict, TypeVar
+from typing import TYPE_CHECKING, TypedDict
 from urllib.parse import quote, urlsplit
 
 import grpc
@@ -26,7 +26,6 @@ from .etcd import etcd_pb2
 if TYPE_CHECKING:
     from ._handle import Handle
 
-R = TypeVar("R", bound=Message)
 log = logging.getLogger("althing")
 
 ATTEMPT_SECONDS = 3.0
@@ -272,7 +271,7 @@ class Transport:
             self._calls.discard(call)
             call.cancel()
 
-    async def call(
+    async def call[R: Message](
         self,
         method: str,
         request: Message,

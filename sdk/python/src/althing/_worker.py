@@ -10,7 +10,7 @@ from google.protobuf.message import Message
 
 from . import errors
 from ._callbacks import CallbackError, Interrupted, isolated, text_of
-from ._handle import Handle, T
+from ._handle import Handle
 from ._runtime import require_same_process
 from ._stream import Stream
 from ._transport import ATTEMPT_SECONDS, Transport, log
@@ -134,7 +134,7 @@ class Worker(Handle, ABC):
         handler.add_done_callback(self._handlers.discard)
         handler.add_done_callback(lambda _: self._slots.release())
 
-    async def _call(self, handler: Callable[[], Awaitable[T]]) -> T:
+    async def _call[T](self, handler: Callable[[], Awaitable[T]]) -> T:
         """Runs a handler. Raises CallbackError if it has failed, and Interrupted if a stop has cut it short."""
         _handling.set(asyncio.current_task())
         try:

@@ -9,7 +9,7 @@ from google.protobuf.message import Message as Request
 
 from . import _keys, _locks, _sagas, _services
 from ._config import Config, ConfigOptions
-from ._handle import Opening, T, View
+from ._handle import Opening, View
 from ._handlers import check_handler
 from ._keys import Attempt, Event, Held, Snapshot
 from ._locks import Lock
@@ -18,7 +18,7 @@ from ._runtime import require_same_process
 from ._sagas import Call, Participant, Saga
 from ._services import Instance, Registration, Service
 from ._step import step_body
-from ._transport import ATTEMPT_SECONDS, Effect, Options, R, Transport
+from ._transport import ATTEMPT_SECONDS, Effect, Options, Transport
 from ._turns import HotKeys
 from ._worker import Worker
 from .v1 import coordination_pb2 as coordination
@@ -65,11 +65,11 @@ class Client:
         """Deletes a key, if the lock `held` is still held. Returns the revision."""
         return await self._write(lambda transaction: transaction.delete(key), held)
 
-    async def transact(self, body: Callable[[Transaction], Awaitable[T]]) -> T:
+    async def transact[T](self, body: Callable[[Transaction], Awaitable[T]]) -> T:
         """Runs `body`, commits its changes, and returns its result. After a conflict, `body` runs again."""
         return await self._transact(body, None)
 
-    def watch(self, prefix: str, revision: int = 0) -> AsyncGenerator[Event, None]:
+    def watch(self, prefix: str, revision: int = 0) -> AsyncGenerator[Event]:
         """Yields each change once and in order, from `revision` on; with 0, from the start of the iteration."""
         return _keys.watch(self._transport, prefix, revision)
 
@@ -88,7 +88,7 @@ class Client:
         state = await self._transport.call("Locks.Look", request, coordination.ResourceState)
         return state.holders[0].value if state.holders else None
 
-    def follow(
+    def follow[T](
         self, application: str, name: str, parse: Callable[[str], T], **options: Unpack[ConfigOptions]
     ) -> Opening[View[T]]:
         """Follows a configuration file, and waits for its first value."""
@@ -159,7 +159,7 @@ class Client:
         check_handler(handler, is_blocking=False)
         return Participant(self._transport, name, handler, concurrency)
 
-    async def call(self, method: str, request: Request, response: type[R]) -> R:
+    async def call[R: Request](self, method: str, request: Request, response: type[R]) -> R:
         """Makes any unary call of the native API, such as "Messaging.SaveTopic"."""
         return await self._transport.call(method, request, response, Effect.UNREPEATABLE)
 
@@ -198,7 +198,7 @@ class Client:
 
         return (await self.transact(body)).revision
 
-    async def _transact(
+    async def _transact[T](
         self, body: Callable[[Transaction], Awaitable[T]], message: Message | None, hot: HotKeys | None = None
     ) -> T:
         transaction = Transaction(self._transport, message, hot)

@@ -1,6 +1,6 @@
 module althing.io/etcd36
 
-go 1.26.0
+go 1.27.0
 
 require go.etcd.io/etcd/server/v3 v3.6.16
 

@@ -1,6 +1,6 @@
 module althing.io/kubernetes-judges
 
-go 1.24.0
+go 1.27.0
 
 // Ginkgo runs the conformance tests in parallel. The other programs go into the images that the tests use.
 tool (

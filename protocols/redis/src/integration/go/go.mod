@@ -1,6 +1,6 @@
 module locks
 
-go 1.26.8
+go 1.27.0
 
 require github.com/redis/rueidis v1.0.80
 

@@ -1,6 +1,6 @@
 module althing.io/vitess-judge
 
-go 1.26.8
+go 1.27.0
 
 require vitess.io/vitess v0.24.4
 

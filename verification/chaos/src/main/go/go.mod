@@ -1,6 +1,6 @@
 module althing.io/judge
 
-go 1.26.7
+go 1.27.0
 
 require (
 	github.com/anishathalye/porcupine v1.1.0
