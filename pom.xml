@@ -82,22 +82,21 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
     <grpc.version>1.86.0</grpc.version>
-    <!-- The newest whose generator is published for all platforms; newer runtimes take what it makes. -->
-    <protoc-gen-grpc.version>1.83.1</protoc-gen-grpc.version>
     <!-- The version of protobuf that grpc-protobuf brings. -->
     <protoc.version>3.25.9</protoc.version>
     <netty.version>4.2.22.Final</netty.version>
     <jetcd.version>0.8.7</jetcd.version>
     <rocksdb.version>11.14.0</rocksdb.version>
-    <awssdk.version>2.61.4</awssdk.version>
+    <awssdk.version>2.61.10</awssdk.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <nimbus-oidc.version>11.30.1</nimbus-oidc.version>
+    <nimbus-oidc.version>11.39.1</nimbus-oidc.version>
     <tink.version>1.24.0</tink.version>
+    <!-- The newest that has the sender for a managed channel of gRPC. -->
     <opentelemetry.version>1.68.0</opentelemetry.version>
     <!-- Only the Spring modules and their tests use these three. -->
-    <spring-boot.version>4.2.0</spring-boot.version>
-    <spring-integration.version>7.2.0</spring-integration.version>
-    <shedlock.version>7.10.1</shedlock.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
+    <spring-integration.version>7.2.1</spring-integration.version>
+    <shedlock.version>7.12.0</shedlock.version>
     <!-- The protocol that we serve is that of ZooKeeper 3.9, and its records come from this library. -->
     <zookeeper.version>3.9.6</zookeeper.version>
     <apollo-core.version>2.5.0</apollo-core.version>
@@ -122,13 +121,14 @@
     <consul-api.version>1.4.5</consul-api.version>
     <fabric8.version>7.8.0</fabric8.version>
     <redisson.version>4.8.0</redisson.version>
+    <!-- The annotations of the test kits must also work in projects with JUnit 5, and JUnit 6 does not run on Java 8. -->
     <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <testcontainers.version>1.21.4</testcontainers.version>
-    <playwright.version>1.61.0</playwright.version>
+    <playwright.version>1.66.1</playwright.version>
     <archunit.version>1.5.1</archunit.version>
-    <errorprone.version>2.50.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <palantir.version>2.103.0</palantir.version>
 
     <!-- The formatter leaves out the files that have not changed since this revision. -->
@@ -504,13 +504,13 @@
       <dependency>
         <groupId>io.vertx</groupId>
         <artifactId>vertx-grpc</artifactId>
-        <version>5.1.2</version>
+        <version>5.2.4</version>
       </dependency>
       <!-- A server that speaks S3, in the test's own process: what it can translate to is left out. -->
       <dependency>
         <groupId>org.gaul</groupId>
         <artifactId>s3proxy</artifactId>
-        <version>4.1.0</version>
+        <version>4.4.0</version>
         <exclusions>
           <exclusion>
             <groupId>com.google.cloud</groupId>
@@ -925,13 +925,13 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>build-helper-maven-plugin</artifactId>
-          <version>3.6.2</version>
+          <version>3.9.1</version>
         </plugin>
         <!-- For `./althing outdated`. -->
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>versions-maven-plugin</artifactId>
-          <version>2.23.0</version>
+          <version>2.26.1</version>
           <configuration>
             <!-- Leaves out the libraries whose versions an imported BOM selects. -->
             <processDependencyManagementTransitive>false</processDependencyManagementTransitive>
@@ -970,17 +970,17 @@
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>3.10.3</version>
+          <version>5.1.14</version>
           <configuration>
-            <protocVersion>${protoc.version}</protocVersion>
-            <binaryMavenPlugins>
-              <binaryMavenPlugin>
+            <protoc>${protoc.version}</protoc>
+            <plugins>
+              <plugin kind="binary-maven">
                 <groupId>io.grpc</groupId>
                 <artifactId>protoc-gen-grpc-java</artifactId>
-                <version>${protoc-gen-grpc.version}</version>
+                <version>${grpc.version}</version>
                 <options>@generated=omit</options>
-              </binaryMavenPlugin>
-            </binaryMavenPlugins>
+              </plugin>
+            </plugins>
           </configuration>
           <executions>
             <execution>
@@ -1003,7 +1003,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <argLine>${jvm.access} -Xmx1g -XX:+UseSerialGC -XX:MetaspaceSize=192m -XX:ReservedCodeCacheSize=240m ${tests.memory} ${tests.jit} ${tests.agent}</argLine>
             <forkCount>${tests.forks}</forkCount>
@@ -1065,7 +1065,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-enforcer-plugin</artifactId>
-          <version>3.7.0</version>
+          <version>3.8.0</version>
           <executions>
             <execution>
               <id>jdk</id>
@@ -1079,9 +1079,9 @@
                     <version>[25,26)</version>
                     <message>Althing builds on JDK 25, and Maven itself must run on it. Use ./althing test (it finds the JDK), or set JAVA_HOME to a JDK 25 and call mvn again.</message>
                   </requireJavaVersion>
-                  <!-- Newer releases of the plugins build-helper, protobuf and versions need Maven 3.9. -->
                   <requireMavenVersion>
-                    <version>3.8.7</version>
+                    <version>3.10.0</version>
+                    <message>Althing builds with Maven 3.10 or newer. Use ./althing test or build/maven, which download it if needed.</message>
                   </requireMavenVersion>
                 </rules>
               </configuration>
@@ -1143,13 +1143,15 @@
                          EnumOrdinal           ordinals are the codes of enums on disk and on the wire
                          JdkObsolete           it takes each method reference to a SortedMap or SortedSet for obsolete
                          MissingSummary        we leave out a summary that would only repeat the name
+                         MixedMutabilityReturnType  callers never change a returned collection, so it may be of either kind
                          NonApiType            a TreeMap parameter shows that replicated code iterates in a fixed order
                          OperatorPrecedence    it demands parentheses in `a || b && c`
                          StringSplitter        it demands Guava -->
                     <arg>-Xplugin:ErrorProne -XepExcludedPaths:${analysis.excluded}
                       -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true
                       -Xep:ArrayRecordComponent:OFF -Xep:BadInstanceof:OFF -Xep:EnumOrdinal:OFF -Xep:JdkObsolete:OFF
-                      -Xep:MissingSummary:OFF -Xep:NonApiType:OFF -Xep:OperatorPrecedence:OFF -Xep:StringSplitter:OFF</arg>
+                      -Xep:MissingSummary:OFF -Xep:MixedMutabilityReturnType:OFF -Xep:NonApiType:OFF
+                      -Xep:OperatorPrecedence:OFF -Xep:StringSplitter:OFF</arg>
                   </compilerArgs>
                   <annotationProcessorPaths>
                     <path>

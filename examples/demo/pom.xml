@@ -133,7 +133,7 @@
     <dependency>
       <groupId>net.bytebuddy</groupId>
       <artifactId>byte-buddy</artifactId>
-      <version>1.18.17</version>
+      <version>1.18.18</version>
       <optional>true</optional>
     </dependency>
     <!-- The logs of the clients. -->

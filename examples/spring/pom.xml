@@ -30,7 +30,7 @@
       <dependency>
         <groupId>ch.qos.logback</groupId>
         <artifactId>logback-classic</artifactId>
-        <version>1.6.6</version>
+        <version>1.6.8</version>
       </dependency>
       <dependency>
         <groupId>com.google.protobuf</groupId>

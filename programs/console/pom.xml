@@ -269,7 +269,7 @@
                     <artifactItem>
                       <groupId>org.webjars.npm</groupId>
                       <artifactId>types__node</artifactId>
-                      <version>24.13.3</version>
+                      <version>26.5.1</version>
                       <includes>META-INF/resources/**</includes>
                       <fileMappers>
                         <org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>

@@ -58,7 +58,7 @@
     <dependency>
       <groupId>org.kiwiproject</groupId>
       <artifactId>consul-client</artifactId>
-      <version>1.12.1</version>
+      <version>1.12.2</version>
       <scope>test</scope>
       <exclusions>
         <!-- The same classes as in okhttp-jvm, in an older version. -->
@@ -98,20 +98,6 @@
       <artifactId>spring-boot-starter-webmvc</artifactId>
       <version>${spring-boot.version}</version>
       <scope>test</scope>
-    </dependency>
-    <!-- The harness for comparisons with the original system. -->
-    <dependency>
-      <groupId>io.althing</groupId>
-      <artifactId>althing-platform</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
   </dependencies>
 

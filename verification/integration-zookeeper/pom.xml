@@ -169,7 +169,7 @@
     <dependency>
       <groupId>org.apache.dubbo</groupId>
       <artifactId>dubbo</artifactId>
-      <version>3.3.5</version>
+      <version>3.3.8</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>

@@ -139,7 +139,7 @@
     <dependency>
       <groupId>org.apache.httpcomponents.client5</groupId>
       <artifactId>httpclient5</artifactId>
-      <version>5.4.4</version>
+      <version>5.7</version>
       <scope>test</scope>
       <exclusions>
         <!-- The server needs a newer one. -->
@@ -182,7 +182,7 @@
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-web</artifactId>
-      <version>7.1.0</version>
+      <version>7.1.1</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -200,7 +200,7 @@
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
       <artifactId>shedlock-provider-redis-spring</artifactId>
-      <version>${shedlock.version}</version>
+      <version>7.10.1</version>
       <scope>test</scope>
     </dependency>
     <dependency>

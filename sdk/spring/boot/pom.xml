@@ -15,7 +15,7 @@
     <!-- Files outside this module that its tests read. -->
     <tests.read>docs/use/spring.md</tests.read>
     <!-- The release for Spring Boot 4.2. -->
-    <spring-cloud.version>5.1.0</spring-cloud.version>
+    <spring-cloud.version>5.1.1</spring-cloud.version>
     <tests.extended.skip>false</tests.extended.skip>
   </properties>
 
@@ -64,12 +64,12 @@
       <dependency>
         <groupId>io.micrometer</groupId>
         <artifactId>micrometer-core</artifactId>
-        <version>1.18.0</version>
+        <version>1.18.1</version>
       </dependency>
       <dependency>
         <groupId>ch.qos.logback</groupId>
         <artifactId>logback-classic</artifactId>
-        <version>1.6.6</version>
+        <version>1.6.8</version>
       </dependency>
       <dependency>
         <groupId>com.google.protobuf</groupId>
@@ -202,7 +202,7 @@
     <dependency>
       <groupId>io.github.openfeign</groupId>
       <artifactId>feign-core</artifactId>
-      <version>13.17</version>
+      <version>13.20</version>
       <optional>true</optional>
       <exclusions>
         <exclusion>

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,5 +36,23 @@ class AnalysedClassesTest {
                 .noneMatch(path -> path.matches(excluded));
         assertThat(List.of("/checkout/raft/RaftLog.java", "/checkout/api/target/generated-sources/Log.java"))
                 .allMatch(path -> path.matches(excluded));
+    }
+
+    @Test
+    void aNameThatBeginsLikeAChangedOneIsLeftOut() {
+        String excluded = AnalysedClasses.allExcept(List.of("raft/Log.java", "raft/LogEntry.java"));
+
+        assertThat(List.of("/raft/Log.java", "/raft/LogEntry.java")).noneMatch(path -> path.matches(excluded));
+        assertThat(List.of("/raft/Lo.java", "/raft/LogEnd.java", "/raft/LogEntryCodec.java", "/Log.java/Vote.java"))
+                .allMatch(path -> path.matches(excluded));
+    }
+
+    @Test
+    void allSourcesAreAnalysedIfTooManyHaveChanged() {
+        List<String> changed = IntStream.range(0, 2_000)
+                .mapToObj(i -> "raft/Log" + i + "WithALongName.java")
+                .toList();
+
+        assertThat("/raft/Vote.java").doesNotMatch(AnalysedClasses.allExcept(changed));
     }
 }

@@ -2,5 +2,5 @@ package io.althing.stacks.config;
 
 import io.althing.format.hcl.syntax.Expr;
 
-/// A `validation`, `precondition` or `postcondition` block.
+/// A block with a validation, a precondition or a postcondition.
 public record CustomCondition(Expr condition, Expr message) {}

@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /// The parsed configuration from all `.tf` files of a stack.
 ///
-/// @param providers the `provider` blocks, keyed by [ProviderAddress#normalized]
+/// @param providers the provider blocks, keyed by [ProviderAddress#normalized]
 /// @param versions the version constraints of providers, keyed by normalized source
 /// @param fingerprint a hash that changes when any of the files changes
 /// @param backendAddress the `address` argument of the `backend "http"` block, if there is one

@@ -23,7 +23,7 @@ import javax.crypto.spec.PBEKeySpec;
 /// @param configuration the fingerprint of the `.tf` files
 /// @param refreshed the objects as their providers report them now
 /// @param moves a map from old to new address for the instances that move in the state
-/// @param imports the ids of the objects that `import` blocks add to the state
+/// @param imports the ids of the objects that import blocks add to the state
 /// @param changes one change for each object that was planned, including no-ops, sorted by address
 /// @param drift the changes that were made outside this stack since the last apply
 /// @param createdFirst the blocks whose objects are destroyed only after their replacements exist

@@ -120,10 +120,10 @@ final class RecordBinder {
         List<Object> elements = new ArrayList<>();
         if (!item.value().isBlank()) {
             for (String each : item.value().split(",", -1)) {
-                if (!(type instanceof Class)) {
+                if (!(type instanceof Class<?> elementType)) {
                     throw unsupported(item.key(), type);
                 }
-                elements.add(scalar((Class<?>) type, item.key(), each.strip(), each.strip()));
+                elements.add(scalar(elementType, item.key(), each.strip(), each.strip()));
             }
         }
         return List.copyOf(elements);

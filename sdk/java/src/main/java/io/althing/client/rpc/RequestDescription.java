@@ -197,8 +197,7 @@ final class RequestDescription {
     }
 
     private static String described(Object value) {
-        if (value instanceof List) {
-            List<?> all = (List<?>) value;
+        if (value instanceof List<?> all) {
             String first = String.join(
                     ", ",
                     all.stream()

@@ -25,7 +25,7 @@ public final class ApolloServer {
 
     /// Starts only the config service, with its cache, on a database in memory.
     ///
-    /// @param items the JSON object that is released in each application's namespace `application`
+    /// @param items the JSON object that is released in each application's default namespace
     public static PeerServers withReleases(Path folder, List<String> applications, String items) throws IOException {
         List<String> inserts = applications.stream()
                 .map(application -> """

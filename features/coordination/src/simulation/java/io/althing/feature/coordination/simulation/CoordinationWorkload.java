@@ -292,26 +292,25 @@ public final class CoordinationWorkload implements Workload {
                                 who, operation.resources().get(i), tokens.get(i)));
             }
             later(random.nextLong(2 * SECOND), () -> {
-                int how = random.nextInt(8);
-                if (how == 0) {
+                switch (random.nextInt(8)) {
                     // The client crashes and never releases its resources.
-                    over();
-                } else if (how == 1) {
-                    recorder.anyMember(random)
-                            .ifPresent(member -> recorder.write(
-                                    client,
-                                    member,
-                                    new Command.RevokeLease(who.session()),
-                                    List.of(),
-                                    recordedCall -> {}));
-                    over();
-                } else if (how == 2) {
-                    count(() -> release(operation));
-                } else if (how == 3) {
-                    force();
-                    release(operation);
-                } else {
-                    release(operation);
+                    case 0 -> over();
+                    case 1 -> {
+                        recorder.anyMember(random)
+                                .ifPresent(member -> recorder.write(
+                                        client,
+                                        member,
+                                        new Command.RevokeLease(who.session()),
+                                        List.of(),
+                                        recordedCall -> {}));
+                        over();
+                    }
+                    case 2 -> count(() -> release(operation));
+                    case 3 -> {
+                        force();
+                        release(operation);
+                    }
+                    default -> release(operation);
                 }
             });
         }

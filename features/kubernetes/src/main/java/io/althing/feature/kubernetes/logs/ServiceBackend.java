@@ -18,7 +18,7 @@ public record ServiceBackend(String namespace, String address, int port, String 
     /// Requests rotate among about this many endpoints of a Service.
     private static final int BACKENDS_MAX = 1_000;
 
-    /// Returns the ready endpoints for one element of a Service's `ports`.
+    /// Returns the ready endpoints for one element of a Service's `spec.ports`.
     public static List<ServiceBackend> of(LocalObjects objects, JsonNode service, JsonNode port) {
         String namespace = Metadata.namespace(service);
         List<ServiceBackend> ready = new ArrayList<>();

@@ -97,7 +97,7 @@ public sealed interface ZooKeeperRequest {
     ///
     /// @param ttlMillis the time to live of a TTL node; 0 for all other kinds of node
     /// @param createdChildren how many children were ever created; ZooKeeper stores this number as
-    ///     `cversion`
+    ///     `Stat.cversion`
     record ImportedNode(
             String path,
             @Nullable Bytes data,
