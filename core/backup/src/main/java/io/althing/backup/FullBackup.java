@@ -1,5 +1,6 @@
 package io.althing.backup;
 
+import io.althing.backup.storage.ReadAhead;
 import io.althing.node.CommittedLog;
 import io.althing.store.engine.Engine;
 import io.althing.store.engine.EngineDirectory;

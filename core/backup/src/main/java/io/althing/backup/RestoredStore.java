@@ -1,5 +1,6 @@
 package io.althing.backup;
 
+import io.althing.backup.storage.ReadAhead;
 import io.althing.node.recovery.LogReplay;
 import io.althing.raft.log.LogEntry;
 import io.althing.store.Store;

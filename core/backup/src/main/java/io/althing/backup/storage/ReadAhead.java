@@ -1,4 +1,4 @@
-package io.althing.backup;
+package io.althing.backup.storage;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -15,11 +15,11 @@ import java.util.stream.IntStream;
 /// because reading from a bucket is mostly waiting.
 ///
 /// @param <T> the type of the objects
-final class ReadAhead<T> implements AutoCloseable {
+public final class ReadAhead<T> implements AutoCloseable {
     private static final int PARALLEL_READS = 6;
 
     /// Reads the object with this number.
-    interface Reading<T> {
+    public interface Reading<T> {
         T read(int number) throws IOException;
     }
 
@@ -29,14 +29,14 @@ final class ReadAhead<T> implements AutoCloseable {
     private final Iterator<Callable<T>> remaining;
 
     /// Creates a reader for `count` objects, which are numbered from 0.
-    ReadAhead(int count, Reading<T> reading) {
+    public ReadAhead(int count, Reading<T> reading) {
         this.remaining = IntStream.range(0, count)
                 .<Callable<T>>mapToObj(number -> () -> reading.read(number))
                 .iterator();
     }
 
     /// Returns the next object. Must be called at most `count` times.
-    T next() throws IOException {
+    public T next() throws IOException {
         while (pending.size() < PARALLEL_READS && remaining.hasNext()) {
             pending.add(readers.submit(remaining.next()));
         }
