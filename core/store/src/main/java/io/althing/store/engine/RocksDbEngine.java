@@ -182,6 +182,10 @@ final class RocksDbEngine implements Engine {
 
     @Override
     public List<byte @Nullable []> getAll(Column column, List<byte[]> keys) {
+        // RocksDB asserts that there is at least one key.
+        if (keys.isEmpty()) {
+            return List.of();
+        }
         CacheOnly.beforeRead();
         closeLock.enter();
         try {

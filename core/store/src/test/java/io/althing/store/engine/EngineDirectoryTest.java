@@ -211,6 +211,7 @@ class EngineDirectoryTest {
                 put(engine, "e", "5");
                 var values = engine.getAll(Column.CHANGES, List.of(bytes("e"), bytes("b"), bytes("a")));
                 assertThat(values.toArray(byte[][]::new)).isDeepEqualTo(new byte[][] {bytes("5"), null, bytes("1")});
+                assertThat(engine.getAll(Column.CHANGES, List.of())).isEmpty();
             }
         }
     }
