@@ -17,7 +17,9 @@ import io.althing.store.data.ByteReader;
 import io.althing.store.data.ByteWriter;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 
 /// Encodes and decodes users and roles in etcd's format.
@@ -67,11 +69,22 @@ final class AuthRecords {
         var user = io.etcd.jetcd.api.User.parseFrom(record);
         return new User(
                         user.getName().toStringUtf8(),
-                        user.getPassword().toStringUtf8(),
+                        forbidsPassword(user) ? "" : user.getPassword().toStringUtf8(),
                         authRevision,
                         new TreeSet<>(user.getRolesList()),
                         limits(user.getUnknownFields()))
                 .withLogins(logins(user.getUnknownFields()));
+    }
+
+    /// etcd 3.4 stores a new password also for a user with the option `no_password`, but never
+    /// accepts that password.
+    private static boolean forbidsPassword(io.etcd.jetcd.api.User user) throws InvalidProtocolBufferException {
+        var options = user.getUnknownFields().getField(USER_OPTIONS).getLengthDelimitedList();
+        return !options.isEmpty()
+                && UnknownFieldSet.parseFrom(options.getLast())
+                        .getField(OPTIONS_NO_PASSWORD)
+                        .getVarintList()
+                        .contains(1L);
     }
 
     private static UserLogins logins(UnknownFieldSet fields) throws InvalidProtocolBufferException {
@@ -166,8 +179,13 @@ final class AuthRecords {
                 limits(role.getUnknownFields()),
                 derived.size() == 2 ? new UserRole.Derivation(derived.getFirst().intValue(), derived.getLast()) : null,
                 0);
+        // etcd can have several permissions for one range, and then grants all of them.
+        Map<KeyRange, Access> granted = new HashMap<>();
         for (var each : role.getKeyPermissionList()) {
-            sorted = sorted.with(permission(each));
+            RangePermission next = permission(each);
+            Access access =
+                    granted.merge(next.range(), next.access(), (one, other) -> one == other ? one : Access.READ_WRITE);
+            sorted = sorted.with(new RangePermission(access, next.range()));
         }
         // Each of these replaces the entry for etcd that has the same range.
         for (ByteString each :
