@@ -35,8 +35,8 @@ public final class CatalogRoutes {
                 ApiRoute.filtered("/v1/catalog/services", CatalogRoutes::services),
                 ApiRoute.filtered("/v1/catalog/service/{*}", CatalogRoutes::service),
                 ApiRoute.filtered("/v1/catalog/connect/{*}", CatalogRoutes::connect),
-                ApiRoute.filtered("/v1/catalog/node/{}", CatalogRoutes::node),
-                ApiRoute.filtered("/v1/catalog/node-services/{}", CatalogRoutes::nodeServices),
+                ApiRoute.filtered("/v1/catalog/node/{*}", CatalogRoutes::node),
+                ApiRoute.filtered("/v1/catalog/node-services/{*}", CatalogRoutes::nodeServices),
                 ApiRoute.filtered("/v1/catalog/gateway-services/{*}", CatalogRoutes::gatewayServices));
     }
 

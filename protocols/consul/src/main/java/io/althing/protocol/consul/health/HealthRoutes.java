@@ -28,7 +28,7 @@ public final class HealthRoutes {
 
     public static List<ApiRoute> all() {
         return List.of(
-                ApiRoute.filtered("/v1/health/node/{}", HealthRoutes::node),
+                ApiRoute.filtered("/v1/health/node/{*}", HealthRoutes::node),
                 ApiRoute.filtered("/v1/health/checks/{*}", HealthRoutes::checks),
                 ApiRoute.filtered("/v1/health/state/{}", HealthRoutes::state),
                 ApiRoute.filtered("/v1/health/service/{*}", HealthRoutes::service),

@@ -30,7 +30,7 @@ public final class SessionRoutes {
                 ApiRoute.renewal("/v1/session/destroy/{}", SessionRoutes::destroy),
                 ApiRoute.renewal("/v1/session/renew/{}", SessionRoutes::renew),
                 ApiRoute.filtered("/v1/session/info/{}", SessionRoutes::info),
-                ApiRoute.filtered("/v1/session/node/{}", call -> list(call, call.part(0)::equalsIgnoreCase)),
+                ApiRoute.filtered("/v1/session/node/{*}", call -> list(call, call.part(0)::equalsIgnoreCase)),
                 ApiRoute.filtered("/v1/session/list", call -> list(call, _ -> true)));
     }
 
