@@ -177,6 +177,23 @@ class OpenApiTest {
     }
 
     @Test
+    void anOverrideWithoutContentDoesNotHideAPublicFile() throws Exception {
+        ok("POST", "/openapi/v1/apps/ops/appnamespaces", "{\"name\":\"db\",\"format\":\"yml\",\"isPublic\":true}");
+        String override = NAMESPACE.replace("/application", "/db.yml");
+        for (String namespace : List.of(override.replace("orders", "ops"), override)) {
+            ok("POST", namespace + "/items", item("content", namespace.equals(override) ? "" : "a: 1"));
+            release(namespace + "/releases");
+        }
+        assertThat(apollo.get("/configfiles/raw/orders/default/db.yml").body()).isEmpty();
+
+        ok("DELETE", override + "/items/content?operator=me", "");
+        release(override + "/releases");
+
+        assertThat(apollo.get("/configfiles/raw/orders/default/db.yml").body()).isEqualTo("a: 1");
+        assertThat(apollo.get("/configfiles/json/orders/default/db.yml").body()).isEqualTo("{\"content\":\"a: 1\"}");
+    }
+
+    @Test
     void applicationsInheritFromAPublicNamespace() throws Exception {
         ok("POST", "/openapi/v1/apps/platform/appnamespaces", "{\"name\":\"redis\",\"isPublic\":true}");
         String redis = NAMESPACE.replace("orders", "platform").replace("/application", "/redis");

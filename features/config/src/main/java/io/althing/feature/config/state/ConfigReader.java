@@ -95,7 +95,10 @@ public final class ConfigReader {
                 continue;
             }
             sources.add(source);
-            if (source.file().format() != FileFormat.PROPERTIES) {
+            // An empty file may lack even Apollo's item `content`. Apollo's clients then inherit that item.
+            boolean isEmptyOverride =
+                    sources.size() == 1 && source.file().text().isEmpty();
+            if (source.file().format() != FileFormat.PROPERTIES && !isEmptyOverride) {
                 break;
             }
         }
@@ -103,8 +106,9 @@ public final class ConfigReader {
             return null;
         }
         // A file that is not a properties file is inherited only as a whole. So it is ignored if a nearer namespace
-        // has a file.
-        if (sources.size() > 1 && sources.getLast().file().format() != FileFormat.PROPERTIES) {
+        // has items.
+        if (sources.getFirst().file().format() == FileFormat.PROPERTIES
+                && sources.getLast().file().format() != FileFormat.PROPERTIES) {
             sources.removeLast();
         }
         return new EffectiveConfig(sources, version.toString(), lookup.revision());

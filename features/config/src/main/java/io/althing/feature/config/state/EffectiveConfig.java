@@ -11,8 +11,8 @@ import java.util.function.UnaryOperator;
 /// inheritance have been resolved.
 ///
 /// @param sources the releases that contribute: first the namespace's own, then those that it
-///     inherits from. There is at least one, and there are several only if all are properties
-///     files. For a canary, the file includes later releases to all clients
+///     inherits from. There is at least one. There are several only if all are properties files, or
+///     if the first is empty. For a canary, the file includes later releases to all clients
 /// @param version a text that changes whenever the file changes, so that a client can ask whether
 ///     its copy is current
 /// @param revision the revision of the latest change that may affect the client: see

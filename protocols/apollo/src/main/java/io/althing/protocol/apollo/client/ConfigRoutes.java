@@ -9,6 +9,7 @@ import io.althing.feature.config.state.ConfigReader;
 import io.althing.feature.config.state.EffectiveConfig;
 import io.althing.feature.config.state.PropertiesText;
 import io.althing.feature.config.state.model.ConfigClient;
+import io.althing.feature.config.state.model.FileFormat;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.platform.activity.NameKind;
 import io.althing.platform.error.ErrorKind;
@@ -141,6 +142,7 @@ public record ConfigRoutes(
             case XML -> "application/xml";
             case PROPERTIES, TOML, HTML, TEXT -> "text/plain";
         };
-        return ApolloResponse.text(type, file.text());
+        return ApolloResponse.text(
+                type, file.format() == FileFormat.PROPERTIES ? file.text() : Namespaces.content(config));
     }
 }

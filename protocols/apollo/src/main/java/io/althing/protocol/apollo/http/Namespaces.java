@@ -114,6 +114,11 @@ public record Namespaces(String organisation, String environment) {
         return items;
     }
 
+    /// Returns the text that a client receives for a file that is not in properties format.
+    public static String content(EffectiveConfig config) {
+        return items(config).getOrDefault(CONTENT, "");
+    }
+
     public static SortedMap<String, String> items(NamespaceFile file) {
         if (file.format() == FileFormat.PROPERTIES) {
             return PropertiesText.parse(file.text());
