@@ -25,18 +25,22 @@ import java.util.stream.Collectors;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
+import org.snakeyaml.engine.v2.api.ConstructNode;
 import org.snakeyaml.engine.v2.api.Dump;
 import org.snakeyaml.engine.v2.api.DumpSettings;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Parse;
 import org.snakeyaml.engine.v2.common.FlowStyle;
+import org.snakeyaml.engine.v2.constructor.ConstructYamlNull;
 import org.snakeyaml.engine.v2.events.AliasEvent;
 import org.snakeyaml.engine.v2.events.CollectionEndEvent;
 import org.snakeyaml.engine.v2.events.CollectionStartEvent;
 import org.snakeyaml.engine.v2.events.Event;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
-import org.snakeyaml.engine.v2.schema.FailsafeSchema;
+import org.snakeyaml.engine.v2.nodes.Tag;
+import org.snakeyaml.engine.v2.resolver.ScalarResolver;
+import org.snakeyaml.engine.v2.schema.Schema;
 
 /// Reads and writes the ZIP files that Nacos exports: a folder for each group, with a file for each
 /// dataId. `.metadata.yml` describes the files. In the first version of the format, `.meta.yml` has
@@ -67,6 +71,19 @@ public final class NacosArchive {
     public record Entry(String group, String dataId, String content, String type, String app, String description) {
         private String path() {
             return group + "/" + dataId;
+        }
+    }
+
+    /// Reads each scalar as a text, except `null` without quotes, which Nacos writes for a missing field.
+    private static final class TextsAndNull implements Schema {
+        @Override
+        public ScalarResolver getScalarResolver() {
+            return (value, isPlain) -> isPlain && value.equals("null") ? Tag.NULL : Tag.STR;
+        }
+
+        @Override
+        public Map<Tag, ConstructNode> getSchemaTagConstructors() {
+            return Map.of(Tag.NULL, new ConstructYamlNull());
         }
     }
 
@@ -167,7 +184,7 @@ public final class NacosArchive {
         Object root;
         try {
             var settings = LoadSettings.builder()
-                    .setSchema(new FailsafeSchema())
+                    .setSchema(new TextsAndNull())
                     .setUseMarks(false)
                     // Use a large buffer, because the parser copies a long value again each time that it refills
                     // its buffer.
@@ -209,7 +226,7 @@ public final class NacosArchive {
     }
 
     private static String text(Map<?, ?> fields, String name) {
-        return fields.get(name) instanceof String text && !text.equals("null") ? text : "";
+        return fields.get(name) instanceof String text ? text : "";
     }
 
     private static IllegalArgumentException refusal(String reason) {

@@ -118,7 +118,7 @@ public final class ConfigRequests {
         var publication = new Publication(
                 text(request.getContent()),
                 text(request.getAdditionParam("type")),
-                text(request.getAdditionParam("appName")),
+                request.getAdditionParam("appName"),
                 text(request.getAdditionParam("encryptedDataKey")),
                 text(request.getAdditionParam("betaIps")),
                 text(request.getAdditionParam("tag")),

@@ -207,7 +207,9 @@ public final class NacosConfigs {
                     ? CompletableFuture.completedFuture(ConfigOperation.ANY)
                     : releaseWithMd5(caller, namespace, publication.casMd5());
             operation = replaced.thenCombine(
-                    withApp(caller, namespace, file),
+                    publication.app() == null
+                            ? withApp(caller, namespace, file)
+                            : CompletableFuture.completedFuture(file),
                     (release, named) -> new ConfigOperation.Publish(namespace, named, release, 0));
         }
         return operation
@@ -215,12 +217,9 @@ public final class NacosConfigs {
                 .thenAccept(_ -> {});
     }
 
-    /// Returns the file with the application label of the current release, unless the client has
-    /// named an application. Nacos keeps the application in the same way.
+    /// Returns the file with the application label of the current release. Nacos keeps the
+    /// application in the same way if a client sends no `appName`.
     private CompletableFuture<NamespaceFile> withApp(Caller caller, NamespaceId namespace, NamespaceFile file) {
-        if (file.labels().containsKey(Publication.APP)) {
-            return CompletableFuture.completedFuture(file);
-        }
         return access.list(caller, reader -> {
             access.requireRelease(caller, namespace);
             var current = reader.release(namespace, reader.current(namespace).release());

@@ -6,11 +6,13 @@ import io.althing.feature.config.state.model.NamespaceFile;
 import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// A client's request to publish a file. Optional strings are empty if they are absent.
 ///
 /// @param type the file type that the client has given, such as `yaml`
-/// @param app the name of the application that publishes the file
+/// @param app the name of the application that publishes the file. Null keeps the current
+///     application, and a blank string removes it
 /// @param dataKey the data key, if the client has encrypted the text
 /// @param betaIps comma-separated addresses. If set, only clients with these addresses receive the
 ///     file
@@ -22,7 +24,7 @@ import java.util.TreeMap;
 public record Publication(
         String text,
         String type,
-        String app,
+        @Nullable String app,
         String dataKey,
         String betaIps,
         String tag,
@@ -55,7 +57,7 @@ public record Publication(
         SortedMap<String, String> labels = new TreeMap<>();
         labels.put(TYPE, type.isEmpty() ? NO_TYPE : type);
         labels.put(DATA_KEY, dataKey);
-        labels.put(APP, app);
+        labels.put(APP, app == null || app.isBlank() ? "" : app);
         labels.values().removeIf(String::isEmpty);
         return new NamespaceFile(format(dataId), text, labels);
     }

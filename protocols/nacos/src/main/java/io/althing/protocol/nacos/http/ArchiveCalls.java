@@ -135,7 +135,8 @@ final class ArchiveCalls {
         for (var each :
                 NacosArchive.unpack(call.upload().array(), UNPACKED_BYTES_MAX, Expansion::checked, YamlText::new)) {
             NamespaceId id = configs.namespace(tenant, each.group(), each.dataId());
-            var file = new Publication(each.content(), each.type(), each.app(), "", "", "", "", each.description());
+            String app = each.app().isEmpty() ? null : each.app();
+            var file = new Publication(each.content(), each.type(), app, "", "", "", "", each.description());
             configs.check(caller, id, file);
             ScopeMemory.current()
                     .hold(FILE_BYTES

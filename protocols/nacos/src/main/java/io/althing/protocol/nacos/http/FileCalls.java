@@ -133,7 +133,7 @@ record FileCalls(NacosConfigs configs, ConfigPolls polls, SearchCalls lists, Arc
         var publication = new Publication(
                 call.parameter("content"),
                 call.parameter("type"),
-                call.parameter("appName"),
+                call.has("appName") ? call.parameter("appName") : null,
                 call.parameter("encryptedDataKey"),
                 call.header("betaIps"),
                 call.parameter("tag"),

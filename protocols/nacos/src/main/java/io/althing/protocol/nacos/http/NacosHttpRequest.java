@@ -158,6 +158,11 @@ record NacosHttpRequest(
         return values.isEmpty() ? "" : values.getFirst();
     }
 
+    /// Returns whether the request has a parameter, even an empty one.
+    boolean has(String name) {
+        return parameters.containsKey(name);
+    }
+
     /// Returns whether a parameter is `true` or `1`. Case is ignored, because Python writes `True`.
     /// An absent parameter is false.
     ///
