@@ -238,6 +238,38 @@ class ConfigMigrationTest {
                 "{\"configurations\":\"{\\\"a\\\":\\\"1\\\"}\"}",
                 namespaces + "/application/branches",
                 "{\"clusterName\":\"20260101-1\"}");
+        var ran = migrateFromAdminService(responses);
+        assertThat(ran.out())
+                .as(ran.err())
+                .contains("wrote 2 items", "gray releases (1: Books/default/application)", "without a release (1:")
+                .doesNotContain("s3");
+        assertThat(send("GET", address(cluster, "apollo") + "/dev/configfiles/books/default/application"))
+                .contains("a=1");
+        assertThat(CliRunner.of(cluster)
+                        .run("get", "--prefix", "apollo-access-key/dev/books/")
+                        .out())
+                .contains("s3")
+                .doesNotContain("s4");
+    }
+
+    @Test
+    void anOverrideThatWouldHideAPublicFileOfApolloIsRefused() throws IOException {
+        String namespaces = "/apps/shop/clusters/default/namespaces";
+        var ran = migrateFromAdminService(Map.ofEntries(
+                Map.entry("/apps", "[{\"appId\":\"ops\"},{\"appId\":\"shop\"}]"),
+                Map.entry("/apps/ops/appnamespaces", "[{\"name\":\"db.yml\",\"public\":true}]"),
+                Map.entry("/apps/ops/accesskeys", "[]"),
+                Map.entry("/apps/ops/clusters", "[]"),
+                Map.entry("/apps/shop/appnamespaces", "[]"),
+                Map.entry("/apps/shop/accesskeys", "[]"),
+                Map.entry("/apps/shop/clusters", "[{\"name\":\"default\"}]"),
+                Map.entry(namespaces, "[{\"namespaceName\":\"db.yml\"}]"),
+                Map.entry(namespaces + "/db.yml/releases/latest", "{\"configurations\":\"{\\\"a\\\":\\\"1\\\"}\"}")));
+        assertThat(ran.err()).contains("db.yml", "would hide the public file", "nothing was written");
+    }
+
+    /// Migrates from a server that has these responses, by their paths.
+    private CliRunner.Ran migrateFromAdminService(Map<String, String> responses) throws IOException {
         var source = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         source.createContext("/", exchange -> {
             exchange.sendResponseHeaders(200, 0);
@@ -249,22 +281,11 @@ class ConfigMigrationTest {
         });
         source.start();
         try {
-            var ran = migrate(
+            return migrate(
                     "apollo", "--from", "127.0.0.1:" + source.getAddress().getPort(), "--environment=DEV");
-            assertThat(ran.out())
-                    .as(ran.err())
-                    .contains("wrote 2 items", "gray releases (1: Books/default/application)", "without a release (1:")
-                    .doesNotContain("s3");
         } finally {
             source.stop(0);
         }
-        assertThat(send("GET", address(cluster, "apollo") + "/dev/configfiles/books/default/application"))
-                .contains("a=1");
-        assertThat(CliRunner.of(cluster)
-                        .run("get", "--prefix", "apollo-access-key/dev/books/")
-                        .out())
-                .contains("s3")
-                .doesNotContain("s4");
     }
 
     @Test

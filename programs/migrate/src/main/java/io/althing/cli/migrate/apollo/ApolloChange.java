@@ -180,8 +180,9 @@ final class ApolloChange {
         }
     }
 
+    /// Compares the bytes of the key, because even the collation `utf8mb4_bin` ignores trailing spaces.
     private static String ofItem(String namespaceId, String key) {
-        return "NamespaceId = " + namespaceId + " AND `Key` = " + quoted(key) + " COLLATE utf8mb4_bin";
+        return "NamespaceId = " + namespaceId + " AND CAST(`Key` AS BINARY) = CAST(" + quoted(key) + " AS BINARY)";
     }
 
     private static String newKey() {

@@ -50,17 +50,17 @@ final class ApolloData {
     /// Adds a namespace with its items.
     ///
     /// @param namespace the name of the namespace, without `.properties`
-    /// @param items the namespace's own items, without inherited ones. A namespace in a format
-    ///     other than properties has the single item `content`.
+    /// @param items the namespace's own items, without inherited ones
     void addNamespace(String environment, String app, String cluster, String namespace, Map<String, String> items)
             throws IOException {
-        ConfigFile.Format format = format(namespace);
-        String text = format == ConfigFile.Format.PROPERTIES ? properties(items) : items.getOrDefault("content", "");
+        var file = ApolloNamespace.file(namespace, items);
+        var format = ConfigFile.Format.valueOf(file.getFormat().name());
+        String text = file.getText();
         ConfigName name = name(organisation, environment, app, cluster, namespace);
         if (text.length() > TEXT_LENGTH_MAX) {
             throw new IOException(name + " has more than " + TEXT_LENGTH_MAX + " characters: divide it");
         }
-        if (files.put(name, new ConfigFile(format, text)) != null) {
+        if (files.put(name, new ConfigFile(format, text, file.getLabelsMap())) != null) {
             throw new IOException("the source has " + name + " twice");
         }
         released.put(name, items);
@@ -122,6 +122,22 @@ final class ApolloData {
         }
         dumps.accessKeys.forEach(key -> accessKeys.put(
                 key.item().getName().toStringUtf8(), key.item().getValue().toStringUtf8()));
+    }
+
+    /// Refuses an override whose copy would take a public file away from its clients.
+    void requireNoHiddenFile() throws IOException {
+        for (var each : released.entrySet()) {
+            ConfigName name = each.getKey();
+            if (ApolloNamespace.lacksContent(name.name(), each.getValue()) && isOverride(name)) {
+                throw new IOException(name.path() + " " + ApolloNamespace.HIDES_PUBLIC_FILE + ": change it");
+            }
+        }
+    }
+
+    private boolean isOverride(ConfigName name) {
+        return publicNames.stream()
+                .anyMatch(each -> each.name().equalsIgnoreCase(name.name())
+                        && !each.application().equals(name.application()));
     }
 
     /// Returns the namespaces that have a release or are public.

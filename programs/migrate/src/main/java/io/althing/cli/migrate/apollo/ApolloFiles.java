@@ -52,6 +52,7 @@ public final class ApolloFiles {
         PortalExport.read(export, data);
         data.namespaces().forEach((name, namespace) -> namespaces.put(name, new Placed(export.toString(), namespace)));
         inventory.mention("Apollo's access keys and gray releases", "an export has none");
+        inventory.mention(PortalExport.EMPTY_NAMESPACES, PortalExport.EMPTY_ADVICE);
     }
 
     /// Adds the tables of `ApolloConfigDB`, which has one environment.

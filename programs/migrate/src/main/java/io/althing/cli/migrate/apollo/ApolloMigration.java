@@ -67,6 +67,7 @@ public final class ApolloMigration extends MigrateCommand {
         PortalExport.read(file, data);
         data.addTo(inventory, althing);
         inventory.mention("access keys and gray releases", "an export has none: use --from for the keys");
+        inventory.mention(PortalExport.EMPTY_NAMESPACES, PortalExport.EMPTY_ADVICE);
         inventory.mention(
                 "the difference of edited and released items",
                 "an export has the edited ones, and all of them are released here: use --from for the releases");
@@ -110,6 +111,7 @@ public final class ApolloMigration extends MigrateCommand {
         } catch (InvalidJsonException e) {
             throw new IOException("a release of the source is no JSON", e);
         }
+        data.requireNoHiddenFile();
         data.addTo(inventory, althing);
         inventory.mention("items that are not released", "release them before the move, or edit them again");
     }

@@ -33,6 +33,10 @@ record ApolloNamespace(
         String obstacle) {
     static final ApolloNamespace NONE = new ApolloNamespace(null, Map.of(), false, null, "");
 
+    /// The obstacle for an override of a public file to which [#lacksContent] applies. Apollo's clients
+    /// receive the public file. The cluster stores such items as properties, which inherit no file.
+    static final String HIDES_PUBLIC_FILE = "has only items other than content, and would hide the public file here";
+
     /// The item that has the whole text of a namespace that is not in the format properties.
     private static final String CONTENT = "content";
 
@@ -144,13 +148,30 @@ record ApolloNamespace(
         return config;
     }
 
-    private static ConfigFile.Builder file(String name, Map<String, String> items) throws IOException {
-        var format = ConfigFormat.valueOf(ApolloData.format(name).name());
+    /// Returns the file that holds the items. It has the format that the name's extension implies,
+    /// unless there are items other than `content`, which only properties can hold.
+    static ConfigFile.Builder file(String name, Map<String, String> items) throws IOException {
+        var format = formatOf(name);
         if (format == ConfigFormat.PROPERTIES || !Set.of(CONTENT).containsAll(items.keySet())) {
             return ConfigFile.newBuilder().setFormat(ConfigFormat.PROPERTIES).setText(ApolloData.properties(items));
         }
         var file = ConfigFile.newBuilder().setFormat(format).setText(items.getOrDefault(CONTENT, ""));
         return "".equals(items.get(CONTENT)) ? file.putLabels(EMPTY_CONTENT, "true") : file;
+    }
+
+    /// Returns whether a namespace has a format other than properties, and its release has items, but
+    /// not the item `content`.
+    ///
+    /// @param release the released items; null if there is no release
+    static boolean lacksContent(String name, @Nullable Map<String, String> release) {
+        return release != null
+                && !release.isEmpty()
+                && !release.containsKey(CONTENT)
+                && formatOf(name) != ConfigFormat.PROPERTIES;
+    }
+
+    private static ConfigFormat formatOf(String name) {
+        return ConfigFormat.valueOf(ApolloData.format(name).name());
     }
 
     /// Returns what differs, or an empty string.

@@ -178,19 +178,28 @@ record ApolloTables(SourceDatabase database) {
                 return new Found(empty, null, null, isPrivate || isOwner, owner, false);
             }
             ApolloNamespace.Branch branch = child == null ? null : branch(name, child, isOwner);
+            Map<String, String> release = release(main);
             String obstacle = "";
             if (isPrivate && !owner.isEmpty()) {
                 obstacle = "is private, but would inherit here from a public namespace with its name";
             } else if (isOwner && branch != null && branch.selectsClients()) {
                 obstacle = "is public and has a gray rule, which would apply to all applications here";
+            } else if (!isOwner && !owner.isEmpty() && lacksContent(name, release, branch)) {
+                obstacle = ApolloNamespace.HIDES_PUBLIC_FILE;
             }
             return new Found(
-                    new ApolloNamespace(release(main), items(main), isPublic, branch, obstacle),
+                    new ApolloNamespace(release, items(main), isPublic, branch, obstacle),
                     stored(main),
                     child == null ? null : stored(child),
                     isPrivate || isOwner,
                     owner,
                     false);
+        }
+
+        private static boolean lacksContent(
+                Name name, @Nullable Map<String, String> release, ApolloNamespace.@Nullable Branch branch) {
+            return ApolloNamespace.lacksContent(name.namespace(), release)
+                    || (branch != null && ApolloNamespace.lacksContent(name.namespace(), branch.release()));
         }
 
         private Stored stored(Row row) {

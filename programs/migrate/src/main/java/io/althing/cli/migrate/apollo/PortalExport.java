@@ -1,11 +1,13 @@
 package io.althing.cli.migrate.apollo;
 
 import static io.althing.cli.migrate.JsonServer.text;
+import static io.althing.cli.migrate.database.ConfigPrefix.DEFAULT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.althing.cli.migrate.JsonServer;
 import io.althing.cli.terminal.EscapedText;
+import io.althing.client.config.ConfigFile;
 import io.althing.format.json.InvalidJsonException;
 import io.althing.format.json.JsonDialect;
 import java.io.IOException;
@@ -25,6 +27,9 @@ import java.util.zip.ZipFile;
 /// `[OWNER/]APP/ENVIRONMENT/APP+CLUSTER+NAMESPACE`, and `APP+NAMESPACE.appnamespace.metadata` says whether
 /// it is public.
 final class PortalExport {
+    static final String EMPTY_NAMESPACES = "empty files, and empty namespaces outside the default cluster";
+    static final String EMPTY_ADVICE = "they count as never released, so clients inherit from other namespaces";
+
     private static final int ENTRY_BYTES_MAX = 16 << 20;
 
     private PortalExport() {}
@@ -70,8 +75,13 @@ final class PortalExport {
                 items.put(text(item, "key"), text(item, "value"));
             }
         }
-        data.addNamespace(
-                path[path.length - 2], names[0], names[1], names[2].replaceFirst("\\.properties$", ""), items);
+        String name = names[2].replaceFirst("\\.properties$", "");
+        // Apollo creates a namespace in every cluster, and an export does not show that it was never released. An
+        // empty release would hide the default cluster's items, or the file of a public namespace.
+        if (items.isEmpty() && !(names[1].equals(DEFAULT) && ApolloData.format(name) == ConfigFile.Format.PROPERTIES)) {
+            return;
+        }
+        data.addNamespace(path[path.length - 2], names[0], names[1], name, items);
     }
 
     /// Reads an entry as JSON. It verifies the entry's checksum itself, because `ZipFile` does not.

@@ -46,6 +46,12 @@ record ConsulData(
         return key -> text(key, "Session").isEmpty() || releasing.contains(text(key, "Session"));
     }
 
+    /// Returns whether the name of a key had bytes that are not UTF-8. Consul accepts such a name in a
+    /// URL, but shows the replacement character for these bytes, so the real name is unknown.
+    static boolean isGarbled(String key) {
+        return key.contains("\uFFFD");
+    }
+
     /// Returns the elements of a JSON array or the values of a JSON object. The list is empty for
     /// any other value.
     static List<ObjectNode> objects(@Nullable JsonNode all) {
@@ -60,8 +66,8 @@ record ConsulData(
         var picked = JsonTrees.object();
         for (String name : names) {
             JsonNode value = object.get(name);
-            // Keep empty values inside metadata, where they are the user's data.
-            if (value instanceof ObjectNode inner && !name.endsWith("Meta")) {
+            // Keep empty values where they are the user's data. For example, a missing weight means 1, not 0.
+            if (value instanceof ObjectNode inner && !name.matches(".*Meta|TaggedAddresses|Weights")) {
                 value = pick(inner, JsonTrees.names(inner).toArray(String[]::new));
             }
             if (value != null

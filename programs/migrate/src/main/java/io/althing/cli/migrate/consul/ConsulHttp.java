@@ -227,12 +227,13 @@ final class ConsulHttp implements AutoCloseable {
     /// services and checks. The list is empty if the node does not exist.
     List<ObjectNode> registrationsOf(String node) throws IOException {
         List<ObjectNode> all = new ArrayList<>();
-        if (get("catalog/node/" + encoded(node)) instanceof ObjectNode found) {
+        String segment = JsonServer.encoded(node);
+        if (get("catalog/node/" + segment) instanceof ObjectNode found) {
             ObjectNode bare = JsonTrees.asObject(found.get("Node"));
             bare.set("NodeMeta", bare.get("Meta"));
             all.add(bare);
             ConsulData.objects(found.get("Services")).forEach(each -> all.add(with(bare, "Service", each)));
-            list("health/node/" + encoded(node)).forEach(each -> all.add(with(bare, "Check", each)));
+            list("health/node/" + segment).forEach(each -> all.add(with(bare, "Check", each)));
         }
         return all;
     }

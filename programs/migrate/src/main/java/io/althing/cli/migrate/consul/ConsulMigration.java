@@ -22,6 +22,11 @@ import java.util.stream.Collectors;
 
 /// The command `migrate from consul`. It copies keys, prepared queries, external services and ACLs.
 public final class ConsulMigration extends MigrateCommand {
+    /// The fields of a check's definition that say what is checked.
+    private static final String[] CHECK_TARGETS = {
+        "HTTP", "TCP", "UDP", "GRPC", "H2PING", "ScriptArgs", "OSService", "AliasNode", "AliasService"
+    };
+
     private final TargetPort targetPort = include(new TargetPort(commonOptions, "consul", "http", 8500));
     private final PermanenceOption permanence = include(new PermanenceOption());
     private final Argument<Boolean> isWithoutAcls = flag("--without-acls", "leave policies, roles and tokens out");
@@ -139,6 +144,8 @@ public final class ConsulMigration extends MigrateCommand {
         for (ObjectNode key : data.keys()) {
             if (text(key, "Key").startsWith("/")) {
                 inventory.omit("keys that begin with a slash", text(key, "Key"), "rename them first");
+            } else if (ConsulData.isGarbled(text(key, "Key"))) {
+                inventory.omit("keys whose names are not UTF-8", text(key, "Key"), "rename them first");
             } else if (!outlivesItsSession.test(key)) {
                 inventory.omit(
                         "keys that are deleted with their session", text(key, "Key"), "their clients write them again");
@@ -157,6 +164,10 @@ public final class ConsulMigration extends MigrateCommand {
                         "queries with a session or without a name", text(query, "ID"), "clients create them again");
                 continue;
             }
+            if (text(JsonServer.field(query, "Service"), "Connect").equals("true")) {
+                inventory.omit("queries for the service mesh", text(query, "Name"), "there is no service mesh");
+                continue;
+            }
             if (!text(query, "Token").isEmpty()) {
                 inventory.omit(
                         "tokens in prepared queries", text(query, "Name"), "a query has the permissions of its caller");
@@ -164,6 +175,15 @@ public final class ConsulMigration extends MigrateCommand {
             moved.add(ConsulParts.query(query));
         }
         return moved;
+    }
+
+    /// Returns the node and the ID of the service that a registration describes or checks.
+    private static List<String> instanceOf(ObjectNode registration) {
+        return List.of(
+                text(registration, "Node"),
+                registration.get("Service") instanceof ObjectNode service
+                        ? text(service, "ID")
+                        : text(JsonServer.field(registration, "Check"), "ServiceID"));
     }
 
     /// Returns the registrations of external nodes, which have no agent. Agents' registrations are
@@ -174,17 +194,19 @@ public final class ConsulMigration extends MigrateCommand {
                         && text(check, "CheckID").equals("serfHealth"))
                 .map(each -> text(each, "Node"))
                 .collect(Collectors.toSet());
+        Set<List<String>> ofMesh = data.registrations().stream()
+                .filter(each -> !text(JsonServer.field(each, "Service"), "Kind").isEmpty())
+                .map(ConsulMigration::instanceOf)
+                .collect(Collectors.toSet());
         List<ObjectNode> moved = new ArrayList<>();
         for (ObjectNode each : data.registrations()) {
             String node = text(each, "Node");
             ObjectNode service = each.get("Service") instanceof ObjectNode given ? given : JsonTrees.object();
-            if (!ofAgents.contains(node)
-                    && text(each, "PeerName").isEmpty()
-                    && text(service, "Kind").isEmpty()) {
+            if (!ofAgents.contains(node) && text(each, "PeerName").isEmpty() && !ofMesh.contains(instanceOf(each))) {
                 moved.add(ConsulParts.registration(each));
                 if (each.get("Check") instanceof ObjectNode check
                         && check.get("Definition") instanceof ObjectNode definition
-                        && !ConsulData.pick(definition, "HTTP", "TCP").isEmpty()) {
+                        && !ConsulData.pick(definition, CHECK_TARGETS).isEmpty()) {
                     inventory.omit(
                             "definitions of external checks",
                             text(check, "CheckID"),

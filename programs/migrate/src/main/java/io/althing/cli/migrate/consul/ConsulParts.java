@@ -81,7 +81,7 @@ final class ConsulParts {
     }
 
     static ObjectNode registration(ObjectNode registration) {
-        ObjectNode essence = pick(registration, "Node", "Address", "TaggedAddresses", "NodeMeta");
+        ObjectNode essence = pick(registration, "ID", "Node", "Address", "TaggedAddresses", "NodeMeta");
         if (registration.get("Service") instanceof ObjectNode service) {
             essence.set(
                     "Service",
@@ -97,9 +97,18 @@ final class ConsulParts {
                             "TaggedAddresses",
                             "EnableTagOverride"));
         } else if (registration.get("Check") instanceof ObjectNode check) {
-            essence.set("Check", pick(check, "CheckID", "Name", "Status", "Notes", "ServiceID"));
+            essence.set("Check", pick(check, "CheckID", "Name", "Status", "Output", "Notes", "ServiceID"));
         }
         return essence;
+    }
+
+    /// The output of a check is copied but not compared, because it can change with each run of the check.
+    private static ObjectNode withoutOutput(ObjectNode registration) {
+        ObjectNode copy = registration.deepCopy();
+        if (copy.get("Check") instanceof ObjectNode check) {
+            check.remove("Output");
+        }
+        return copy;
     }
 
     private static String nameOf(ObjectNode item) {
@@ -119,7 +128,7 @@ final class ConsulParts {
                 item -> target.registrationsOf(text(item, "Node")).stream()
                         .map(ConsulParts::registration)
                         .filter(each -> nameOf(each).equals(nameOf(item)))
-                        .map(found -> Match.of(true, found.equals(item)))
+                        .map(found -> Match.of(true, withoutOutput(found).equals(withoutOutput(item))))
                         .findFirst()
                         .orElse(Match.MISSING),
                 item -> target.send("PUT", "catalog/register", item));

@@ -12,6 +12,7 @@ import io.althing.cli.migrate.engine.Items;
 import io.althing.cli.migrate.engine.MigrationSource;
 import io.althing.cli.migrate.engine.NameFeed;
 import io.althing.cli.migrate.live.SourceSystem;
+import io.althing.cli.terminal.EscapedText;
 import io.althing.format.json.JsonTrees;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -64,12 +65,22 @@ final class ConsulSource implements MigrationSource {
         return () -> {
             List<MigrationItem> found = List.of();
             while (found.isEmpty() && batches.hasNext()) {
-                found = read(batches.next()).stream()
-                        .filter(item -> !item.getAbsent())
-                        .toList();
+                found = present(read(batches.next()));
             }
             return found;
         };
+    }
+
+    /// Returns the listed keys that still exist. A key whose name is not UTF-8 is listed under another
+    /// name, so it would look like a deleted one.
+    private static List<MigrationItem> present(List<MigrationItem> listed) throws IOException {
+        for (MigrationItem item : listed) {
+            String key = item.getName().toStringUtf8();
+            if (item.getAbsent() && ConsulData.isGarbled(key)) {
+                throw new IOException("the name of Consul's key " + EscapedText.cell(key) + " is not UTF-8: rename it");
+            }
+        }
+        return listed.stream().filter(item -> !item.getAbsent()).toList();
     }
 
     @Override

@@ -175,7 +175,9 @@ final class KeyWrites {
                 continue;
             }
             List<ObjectNode> conditional = ifUnchanged(operations, old);
-            if (item.getSerializedSize() > TRANSACTION_BYTES_MAX) {
+            // Only a transaction can write a key such as `a//b`. Consul accepts one with up to about 380 KiB of values.
+            if (item.getSerializedSize() > TRANSACTION_BYTES_MAX
+                    && ConsulSystem.hasUrl(item.getName().toStringUtf8())) {
                 writes.put(List.of(item), () -> writeLarge(item, old, session));
             } else if (conditional.size() == 1 && item.getHold() != MigrationItem.Hold.OWNED) {
                 plain.put(item, conditional.getFirst());

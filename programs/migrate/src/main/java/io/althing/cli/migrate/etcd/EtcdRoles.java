@@ -62,13 +62,18 @@ final class EtcdRoles {
         for (String role : access().roles().await()) {
             Map<Keys, String> before = new LinkedHashMap<>();
             if (!role.equals("root")) {
-                access().permissionsOf(role)
-                        .await()
-                        .forEach(each -> before.put(each.keys(), each.kind().name()));
+                // etcd can have several permissions for one range, and then grants all of them.
+                for (Permission each : access().permissionsOf(role).await()) {
+                    before.merge(
+                            each.keys(), each.kind().name(), (one, other) -> one.equals(other) ? one : "READWRITE");
+                }
             }
-            readOnly(before, closed).forEach((keys, kind) -> {
+            Map<Keys, String> after = readOnly(before, closed);
+            boolean isChanged = !after.equals(before);
+            after.forEach((keys, kind) -> {
                 String old = before.getOrDefault(keys, NONE);
-                if (!old.equals(kind)) {
+                // The permission for a held key replaces one with the same range, so the plan must keep that one too.
+                if (!old.equals(kind) || isChanged && closed.contains(keys.from()) && isRangeOfHeld(keys)) {
                     plan.append(String.join(
                                     " ", encoded(Bytes.of(role)), encoded(keys.from()), encoded(keys.end()), old, kind))
                             .append('\n');
@@ -120,6 +125,10 @@ final class EtcdRoles {
         return new Keys(key, key.plus("\0"));
     }
 
+    private static boolean isRangeOfHeld(Keys keys) {
+        return keys.equals(rangeOfHeld(keys.from()));
+    }
+
     /// Applies a plan, and returns the held keys.
     ///
     /// @param isRepeated whether to keep the held keys of an earlier call instead of looking for
@@ -140,10 +149,10 @@ final class EtcdRoles {
     }
 
     /// Undoes a plan.
-    void open(ByteString plan) throws IOException {
+    void open(ByteString plan, Predicate<Bytes> isCopied) throws IOException {
         List<Change> changes = changes(plan);
         apply(changes, Change::before);
-        findHeld(changes, _ -> true);
+        findHeld(changes, isCopied);
         closeAllHeld();
     }
 
@@ -182,7 +191,7 @@ final class EtcdRoles {
                 .toList()) {
             for (Permission each : access().permissionsOf(role).await()) {
                 Bytes key = each.keys().from();
-                if (each.keys().equals(rangeOfHeld(key))
+                if (isRangeOfHeld(each.keys())
                         && isCopied.test(key)
                         && changes.stream()
                                 .noneMatch(change -> change.role.equals(role) && change.keys.equals(each.keys()))

@@ -337,7 +337,7 @@ final class EtcdSource implements MigrationSource {
     @Override
     public void unlock(ByteString plan) throws IOException {
         call(() -> {
-            roles.open(plan);
+            roles.open(plan, this::isCopied);
             return plan;
         });
     }

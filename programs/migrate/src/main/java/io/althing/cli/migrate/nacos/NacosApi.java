@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The client for Nacos' HTTP API, on the source or on the cluster. Nacos 3 has disabled version 1
@@ -35,6 +36,10 @@ import org.jspecify.annotations.Nullable;
 public final class NacosApi implements AutoCloseable {
     private static final Set<Integer> ABSENT = Set.of(404, 410, 501);
     private static final int PAGE_FILES = 100;
+
+    /// The errors of MySQL and MariaDB for a value that a column cannot hold. Nacos reports them with
+    /// the status 500, like a failure of the database, but a retry does not help.
+    private static final Pattern UNSTORABLE = Pattern.compile("Incorrect string value|Data too long for column");
 
     /// Lists of services and instances come as one page, because Nacos does not sort them.
     private static final Map<String, String> ONE_PAGE = Map.of("pageNo", "1", "pageSize", "100001");
@@ -274,7 +279,14 @@ public final class NacosApi implements AutoCloseable {
             headers.put("betaIps", ips);
         }
         String path = isThird ? "/v3/admin/cs/config" + (form.containsKey("beta") ? "/beta" : "") : "/v1/cs/configs";
-        withFailover(() -> send(http.current(), method, path, form, headers).accepted());
+        withFailover(() -> {
+            Reply reply = send(http.current(), method, path, form, headers);
+            if (reply.status() == 500 && UNSTORABLE.matcher(reply.body()).find()) {
+                throw new JsonServer.Refused(
+                        400, "Nacos' tables cannot hold one of its characters, such as an emoji, or a long field");
+            }
+            return reply.accepted();
+        });
     }
 
     /// Sends a form to the cluster as `multipart/form-data`, which does not make its values longer.

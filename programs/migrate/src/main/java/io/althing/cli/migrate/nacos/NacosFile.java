@@ -34,13 +34,15 @@ record NacosFile(@Nullable Content main, SortedMap<String, Gray> grays, String o
     private static final String APP = "appName";
     private static final String DATA_KEY = "encryptedDataKey";
 
-    /// The types that all versions of Nacos keep. They store another type as `text`.
+    /// The types that all versions of Nacos keep. Nacos 3 also keeps `toml`. Each
+    /// version stores the other types as `text`.
     private static final Set<String> TYPES = Set.of("properties", "xml", "json", "html", "yaml");
 
     /// @param description only the file that names a tenant has one
     record Content(String text, String type, String app, String dataKey, String description) {
-        private Content comparable() {
-            return new Content(text, TYPES.contains(type) ? type : "text", app, dataKey, description);
+        private Content comparable(boolean keepsToml) {
+            boolean isKept = TYPES.contains(type) || keepsToml && type.equals("toml");
+            return new Content(text, isKept ? type : "text", app, dataKey, description);
         }
     }
 
@@ -73,17 +75,23 @@ record NacosFile(@Nullable Content main, SortedMap<String, Gray> grays, String o
         return new NacosFile(config.hasRelease() ? main : null, grays, obstacle);
     }
 
-    boolean hasSameMain(NacosFile other) {
+    boolean hasSameMain(NacosFile other, boolean keepsToml) {
         return Objects.equals(
-                main == null ? null : main.comparable(), other.main == null ? null : other.main.comparable());
+                main == null ? null : main.comparable(keepsToml),
+                other.main == null ? null : other.main.comparable(keepsToml));
     }
 
     /// Returns what differs, or an empty string.
-    String difference(NacosFile other) {
+    ///
+    /// @param keepsToml whether Nacos can store the type `toml`
+    String difference(NacosFile other, boolean keepsToml) {
         if (!obstacle.isEmpty() || !other.obstacle.isEmpty()) {
             return "cannot be copied, because it " + (obstacle.isEmpty() ? other.obstacle : obstacle);
         }
-        return !hasSameMain(other) ? "the file differs" : grays.equals(other.grays) ? "" : "the gray releases differ";
+        if (!hasSameMain(other, keepsToml)) {
+            return "the file differs";
+        }
+        return grays.equals(other.grays) ? "" : "the gray releases differ";
     }
 
     /// Returns a file as the cluster stores it when a client of Nacos publishes it.

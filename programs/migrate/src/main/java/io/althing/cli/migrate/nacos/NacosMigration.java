@@ -272,8 +272,14 @@ public final class NacosMigration extends MigrateCommand {
                         true,
                         found.content().equals(wanted.content())
                                 && found.app().equals(wanted.app())
-                                && (wanted.type().isEmpty() || found.type().equals(wanted.type()))))
+                                && isEmptyOrEqual(wanted.type(), found.type())
+                                && isEmptyOrEqual(wanted.description(), found.description())))
                 .orElse(Match.MISSING);
+    }
+
+    /// Some kinds of source have no types or descriptions, so a missing one is no conflict.
+    private static boolean isEmptyOrEqual(String wanted, String found) {
+        return wanted.isEmpty() || wanted.equals(found);
     }
 
     /// Adds the part for persistent instances. Their health is copied but not compared, because

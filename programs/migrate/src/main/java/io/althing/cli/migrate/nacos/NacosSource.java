@@ -74,6 +74,12 @@ final class NacosSource extends DatabaseSource {
                 Level.WARNING,
                 "config_info" + rows + " AND CONCAT_WS('', c_use, effect, c_schema) <> ''",
                 "the fields use, effect and schema of files are not copied");
+        count(
+                findings,
+                Level.NOTE,
+                "config_info" + rows + " AND c_desc <> ''",
+                "descriptions of files become the reasons of releases: they move only with a change of the file,"
+                        + " and not back");
         count(findings, Level.WARNING, "his_config_info" + rows, "the history is not copied");
         count(findings, Level.WARNING, "tenant_capacity WHERE quota > 0", "quotas of namespaces are not copied");
         count(findings, Level.WARNING, "group_capacity WHERE quota > 0", "quotas of groups are not copied");
@@ -95,7 +101,12 @@ final class NacosSource extends DatabaseSource {
 
     @Override
     public String difference(MigrationItem active, MigrationItem passive) {
-        return NacosFile.of(active.getConfig()).difference(NacosFile.of(passive.getConfig()));
+        return NacosFile.of(active.getConfig()).difference(NacosFile.of(passive.getConfig()), keepsToml());
+    }
+
+    /// Returns whether this is Nacos 3. The version is known once an item has been read.
+    private boolean keepsToml() {
+        return tables instanceof NacosTables known && known.publicTenant().equals(NacosTables.PUBLIC);
     }
 
     private FileKey key(ByteString name) throws IOException {
@@ -203,7 +214,7 @@ final class NacosSource extends DatabaseSource {
             FileKey key = key(name);
             NacosFile wanted = NacosFile.of(items.get(i).getConfig());
             NacosFile found = NacosFile.of(before.get(i).getConfig());
-            if (wanted.difference(found).isEmpty()) {
+            if (wanted.difference(found, keepsToml()).isEmpty()) {
                 continue;
             }
             String obstacle = obstacle(name, wanted);
@@ -259,7 +270,7 @@ final class NacosSource extends DatabaseSource {
             Consumer<String> rejected)
             throws IOException {
         try {
-            if (!wanted.hasSameMain(found) || !found.obstacle().isEmpty()) {
+            if (!wanted.hasSameMain(found, keepsToml()) || !found.obstacle().isEmpty()) {
                 Map<String, String> fields = new TreeMap<>();
                 if (wanted.main() instanceof NacosFile.Content main) {
                     fields.putAll(notes);

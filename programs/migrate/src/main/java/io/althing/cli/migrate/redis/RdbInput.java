@@ -138,11 +138,17 @@ record RdbInput(ByteBuffer bytes) {
         for (int first = unsigned(); first != END; first = unsigned()) {
             int start = bytes.position() - 1;
             elements.add(packed(first));
-            // Skip the element's trailing size, which exists for reading the list backwards.
-            int size = bytes.position() - start;
-            skip(size <= 127 ? 1 : size < 16_383 ? 2 : size < 2_097_151 ? 3 : size < 268_435_455 ? 4 : 5);
+            skipTrailingSize(bytes.position() - start);
         }
         return elements;
+    }
+
+    /// Skips the size that follows an element of a listpack, with seven bits in each byte. Older
+    /// servers write a zero byte before the sizes 16,383, 2,097,151 and 268,435,455. Valkey 9.1 does
+    /// not, and the version of the file does not show the difference.
+    private void skipTrailingSize(int size) {
+        int padding = bytes.get(bytes.position()) == 0 ? 1 : 0;
+        skip(padding + Math.ceilDiv(Integer.SIZE - Integer.numberOfLeadingZeros(size), 7));
     }
 
     /// Reads a set of integers: the size of one integer in bytes, their number, and the integers.

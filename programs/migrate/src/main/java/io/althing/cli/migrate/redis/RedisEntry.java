@@ -43,6 +43,24 @@ record RedisEntry(int database, Bytes key, String type, List<Bytes> content, lon
         return key.size() + content.stream().mapToLong(Bytes::size).sum();
     }
 
+    /// Returns the number of elements, members or fields; 1 for a string.
+    int elements() {
+        return hasPairs() ? content.size() / 2 : content.size();
+    }
+
+    /// Returns the size of the longest field name or member; 0 for a string or a list.
+    int longestMemberBytes() {
+        int longest = 0;
+        for (int i = 0; (hasPairs() || type.equals("set")) && i < content.size(); i += hasPairs() ? 2 : 1) {
+            longest = Math.max(longest, content.get(i).size());
+        }
+        return longest;
+    }
+
+    private boolean hasPairs() {
+        return type.equals("hash") || type.equals("zset");
+    }
+
     String name() {
         return key + (database == 0 ? "" : " in database " + database);
     }

@@ -38,8 +38,21 @@ public final class RedisMigration extends MigrateCommand {
     /// transaction, so that it is never visible in part.
     private static final int KEY_BYTES_MAX = 1 << 20;
 
+    /// A transaction can have 1.5 MiB by default. This leaves space for the commands around the value.
+    private static final int COMMAND_BYTES_MAX = 1_500_000;
+
+    /// The cluster counts each word of a command with this many bytes more than its size.
+    private static final int WORD_BYTES = 32;
+
     private static final int ELEMENTS_MAX = 20_000;
     private static final int DATABASES = 16;
+
+    /// The cluster's limit for the name of a key, for the name of a field, and for a member.
+    private static final int NAME_BYTES_MAX = 4 << 10;
+
+    /// The cluster's limit for the number of a key's elements, times the size of the key's name and of
+    /// a field name or member.
+    private static final int ALL_NAMES_BYTES_MAX = 8 << 20;
 
     /// Expiry times that differ by at most this much count as equal. Two reads of the same time to
     /// live differ by the duration of the requests.
@@ -94,8 +107,8 @@ public final class RedisMigration extends MigrateCommand {
         add(entries, inventory);
     }
 
-    /// Returns a hash without its expiring fields, which would never expire in the cluster. Returns
-    /// empty if no field is left.
+    /// Returns a hash without its expiring fields, because the copy does not set the expiry of a
+    /// field. Returns empty if no field is left.
     private static Optional<RedisEntry> lastingPartOf(RedisEntry hash, RespConnection source, Inventory inventory)
             throws IOException {
         int fields = hash.content().size() / 2;
@@ -112,7 +125,7 @@ public final class RedisMigration extends MigrateCommand {
                 inventory.omit(
                         "fields of hashes that expire",
                         hash.content().get(2 * i) + " of " + hash.name(),
-                        "in the cluster, only whole keys expire");
+                        "their clients must write them again");
             }
         }
         return lasting.isEmpty()
@@ -149,6 +162,18 @@ public final class RedisMigration extends MigrateCommand {
             } else if (entry.sizeBytes() > KEY_BYTES_MAX || entry.content().size() > ELEMENTS_MAX) {
                 inventory.omit(
                         "keys above 1 MiB, 20,000 elements or 10,000 fields", entry.name(), "keep them in Redis");
+            } else if (entry.sizeBytes() + (long) WORD_BYTES * entry.content().size() > COMMAND_BYTES_MAX) {
+                inventory.omit(
+                        "keys that are too large for one transaction",
+                        entry.name(),
+                        "a key can have 1.5 MB, with 32 bytes added for each element, field name, value and score:"
+                                + " keep these keys in Redis");
+            } else if (hasTooLongNames(entry)) {
+                inventory.omit(
+                        "keys with too long names",
+                        entry.name(),
+                        "a key's name, a field's name and a member can have 4 KiB each, and less in a key with more"
+                                + " than 1,024 elements: shorten them, or keep these keys in Redis");
             } else {
                 moved.add(entry);
             }
@@ -165,6 +190,12 @@ public final class RedisMigration extends MigrateCommand {
         inventory.add(new Entries(moved, target).part());
         inventory.mention(
                 "users, scripts and functions", "add users with `ctl user`; clients load their scripts again");
+    }
+
+    private static boolean hasTooLongNames(RedisEntry entry) {
+        long memberBytes = entry.longestMemberBytes();
+        return Math.max(entry.key().size(), memberBytes) > NAME_BYTES_MAX
+                || entry.elements() * (entry.key().size() + memberBytes) > ALL_NAMES_BYTES_MAX;
     }
 
     private record Entries(List<RedisEntry> items, RespConnection target) {

@@ -42,7 +42,8 @@ record BrokerMessage(
     /// Matches the properties that are not copied as properties: those for which [NewMessage] has
     /// fields, and those that only the broker needs.
     private static final Pattern NOT_COPIED = Pattern.compile("UNIQ_KEY|TAGS|KEYS|__SHARDINGKEY|RETRY_TOPIC|WAIT|DELAY"
-            + "|TIMER_\\w+|REAL_TOPIC|REAL_QID|TRAN_MSG|PGROUP|CLUSTER|MSG_REGION|TRACE_ON|ORIGIN_MESSAGE_ID"
+            + "|TIMER_(DELAY_(MS|SEC|LEVEL)|(DELIVER|OUT|ENQUEUE|DEQUEUE)_MS|ROLL_(TIMES|LABEL)|DEL_UNIQKEY)"
+            + "|REAL_TOPIC|REAL_QID|TRAN_MSG|PGROUP|CLUSTER|MSG_REGION|TRACE_ON|ORIGIN_MESSAGE_ID"
             + "|(MAX_)?RECONSUME_TIMES?|(MIN|MAX)_OFFSET|CONSUME_START_TIME|__CRC32#");
 
     /// Reads the next message.
@@ -132,6 +133,9 @@ record BrokerMessage(
         // The limits leave space for the source offset, which is added as a property later.
         if (texts.stream().anyMatch(text -> text.length() > 128) || copied.size() > 127 || length > 16_300) {
             throw refusal("has a tag or key of more than 128 characters, or more than 16 KiB or 127 properties");
+        }
+        if (String.join("", texts).chars().anyMatch(Character::isISOControl) || keys.size() > 1_000) {
+            throw refusal("has a control character in its tag, id or sharding key, or more than 1,000 keys");
         }
         return new NewMessage(
                 plainBody(), texts.get(0), texts.get(1), texts.get(2), keys, copied, Instant.ofEpochMilli(bornMillis));

@@ -12,6 +12,8 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /// The part of the migration for delayed messages and retries that are not due yet. The cluster
@@ -109,6 +111,11 @@ final class DelayedMessages {
                         && Integer.toString(targets.get(i).queue().number()).equals(number))
                 .findFirst()
                 .orElse(0);
+    }
+
+    /// Returns the names of the topics for which there are delayed messages.
+    Set<String> targetTopics() {
+        return all.values().stream().map(Delayed::topic).collect(Collectors.toSet());
     }
 
     Part<Delayed> part() {

@@ -96,6 +96,15 @@ public final class RocketMqMigration extends MigrateCommand {
         for (var each : delivered) {
             delayed.add(each);
         }
+        for (String name : delayed.targetTopics()) {
+            if (catalog.orderedTopics.remove(name)) {
+                inventory.omit(
+                        "the type FIFO of topics with delayed messages",
+                        name,
+                        "a FIFO topic of the cluster accepts no delayed message, so these topics accept all types:"
+                                + " only ordered groups read them in order");
+            }
+        }
         var topics = new ArrayList<TopicCopy>();
         for (var topic : catalog.topics.entrySet()) {
             String name = topic.getKey();

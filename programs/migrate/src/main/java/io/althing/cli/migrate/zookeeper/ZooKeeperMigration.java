@@ -12,6 +12,7 @@ import io.althing.client.error.NotFoundException;
 import io.althing.client.rpc.Answer;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -64,12 +65,13 @@ public final class ZooKeeperMigration extends MigrateCommand {
             }
         }
         Znodes cluster = althing.znodes();
+        var expiring = new ExpiringNodes(nodes, Instant.now());
         inventory.add(Part.of(
                         "znodes",
                         nodes,
                         Znode::path,
-                        batch -> compare(batch, cluster),
-                        batch -> cluster.importNodes(batch, List.of()).await())
+                        batch -> compare(batch, cluster, expiring),
+                        batch -> expiring.write(batch, cluster))
                 .inBatchesOf(
                         500,
                         node -> 150L + node.stat().dataLength() + node.path().length())
@@ -90,21 +92,25 @@ public final class ZooKeeperMigration extends MigrateCommand {
         }
     }
 
-    private static List<Match> compare(List<Znode> batch, Znodes cluster) {
+    private List<Match> compare(List<Znode> batch, Znodes cluster, ExpiringNodes expiring) {
         List<Answer<Znode>> answers =
                 batch.stream().map(node -> cluster.get(node.path())).toList();
         return IntStream.range(0, batch.size())
-                .mapToObj(i -> compare(batch.get(i), answers.get(i), cluster))
+                .mapToObj(i -> compare(batch.get(i), answers.get(i), cluster, expiring))
                 .toList();
     }
 
-    private static Match compare(Znode node, Answer<Znode> answer, Znodes cluster) {
+    private Match compare(Znode node, Answer<Znode> answer, Znodes cluster, ExpiringNodes expiring) {
         try {
-            if (essence(node).equals(essence(answer.await()))) {
+            Znode copy = answer.await();
+            long pzxidGrowth = copy.stat().pzxid() - node.stat().pzxid();
+            if (essence(node).equals(essence(copy))
+                    && (pzxidGrowth == 0 || pzxidGrowth > 0 && expiring.hasDueChild(node))) {
                 return Match.EQUAL;
             }
         } catch (NotFoundException _) {
-            return Match.MISSING;
+            boolean hasExpired = isComparing() ? expiring.isDue(node) : expiring.isDueAndWritten(node);
+            return hasExpired ? Match.EQUAL : Match.MISSING;
         }
         // Every tree has these nodes, so a difference in them does not mean that the cluster has other data.
         boolean isBuiltIn = node.path().equals("/")
@@ -126,7 +132,6 @@ public final class ZooKeeperMigration extends MigrateCommand {
                 stat.created(),
                 stat.modified(),
                 stat.czxid(),
-                stat.mzxid(),
-                stat.pzxid());
+                stat.mzxid());
     }
 }

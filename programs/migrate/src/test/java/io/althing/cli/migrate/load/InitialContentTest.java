@@ -236,6 +236,18 @@ class InitialContentTest {
     }
 
     @Test
+    void anOverrideThatWouldHideAPublicFileOfApolloHasAnObstacle() throws IOException {
+        Path dump = file("apollo.sql", """
+                INSERT INTO AppNamespace (AppId, Name, IsPublic) VALUES ('ops', 'db.yml', b'1');
+                INSERT INTO Namespace (AppId, ClusterName, NamespaceName) VALUES ('shop', 'default', 'db.yml');
+                INSERT INTO `Release` (AppId, ClusterName, NamespaceName, Configurations)
+                  VALUES ('shop', 'default', 'db.yml', '{"stray":"1"}');
+                """);
+        MigratedConfig override = configs("prod=" + dump).get("default/shop/prod/default/db.yml");
+        assertThat(override.getObstacle()).contains("would hide the public file");
+    }
+
+    @Test
     void aFolderReplacesThePlaceholdersOfADumpInAnyOrder() throws IOException {
         file("config/a", "real");
         file("config/.hidden", "not loaded");
