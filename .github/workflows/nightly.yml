@@ -141,6 +141,7 @@ jobs:
           APOLLO_ADMIN_JAR=$PWD/apollo-adminservice-2.4.0.jar
           APOLLO_PORTAL_JAR=$PWD/apollo-portal-2.4.0.jar
           APOLLO_H2_SCHEMAS=$PWD/apollo-2.4.0/scripts/sql/profiles/h2-default
+          APOLLO_SCHEMA=$PWD/apollo-2.4.0/scripts/sql/profiles/mysql-default/apolloconfigdb.sql
           END
       - name: Run the campaign as root, which some faults and the containers need
         run: sudo -E env "PATH=$PATH" ./althing evidence --nightly ${{ matrix.campaign }}

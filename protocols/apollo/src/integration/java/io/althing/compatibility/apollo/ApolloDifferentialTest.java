@@ -51,7 +51,7 @@ class ApolloDifferentialTest {
         }
     }
 
-    private static String token(String portal, String name) {
+    static String token(String portal, String name) {
         var consumer = Map.of(
                 "appId",
                 name,

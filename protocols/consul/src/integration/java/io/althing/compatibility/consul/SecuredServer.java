@@ -26,14 +26,14 @@ import java.util.stream.Stream;
 /// A real Consul or a member, with the node `m0` and with ACLs that deny by default.
 ///
 /// @param owner ends the server
-record SecuredServer(int http, int dns, AutoCloseable owner) implements AutoCloseable {
-    static final String MANAGEMENT = "5ec2e700-1111-4222-8333-444444444444";
-    static final String ROOT = "root:secret";
+public record SecuredServer(int http, int dns, AutoCloseable owner) implements AutoCloseable {
+    public static final String MANAGEMENT = "5ec2e700-1111-4222-8333-444444444444";
+    public static final String ROOT = "root:secret";
 
     private static final HttpClient CLIENT =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-    static SecuredServer consul(Path folder) throws IOException {
+    public static SecuredServer consul(Path folder) throws IOException {
         List<Integer> ports = FreePorts.take(4);
         String settings = """
                 ports { http = %d, dns = %d, server = %d, serf_lan = %d, serf_wan = -1, grpc = -1 }
@@ -54,7 +54,7 @@ record SecuredServer(int http, int dns, AutoCloseable owner) implements AutoClos
     }
 
     /// Has no token yet.
-    static SecuredServer member(String... flags) throws IOException {
+    public static SecuredServer member(String... flags) throws IOException {
         var cluster = TestCluster.inJvm(1, flags)
                 .withFlags("--bcrypt-cost=4")
                 .withProtocols("consul", "dns")
@@ -63,17 +63,17 @@ record SecuredServer(int http, int dns, AutoCloseable owner) implements AutoClos
         return new SecuredServer(cluster.protocolPort(0, "consul"), cluster.protocolPort(0, "dns"), cluster);
     }
 
-    SecuredServer bootstrapped() {
+    public SecuredServer bootstrapped() {
         ok(ROOT, "PUT acl/bootstrap {'BootstrapSecret':'" + MANAGEMENT + "'}");
         return this;
     }
 
-    TestCluster cluster() {
+    public TestCluster cluster() {
         return (TestCluster) owner;
     }
 
     /// @param request the method, the path after `/v1/`, and perhaps a body with `'` for each quote
-    HttpResponse<String> send(String token, String request) {
+    public HttpResponse<String> send(String token, String request) {
         String[] parts = request.split(" ", 3);
         var builder = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + http + "/v1/" + parts[1]))
                 .timeout(Duration.ofSeconds(60))
@@ -88,23 +88,23 @@ record SecuredServer(int http, int dns, AutoCloseable owner) implements AutoClos
     }
 
     /// Returns the body of a successful response.
-    String ok(String token, String request) {
+    public String ok(String token, String request) {
         HttpResponse<String> response = send(token, request);
         assertThat(response.statusCode()).as("%s: %s", request, response.body()).isEqualTo(200);
         return response.body();
     }
 
-    static String field(String json, String name) {
+    public static String field(String json, String name) {
         return JsonParser.parseString(json).getAsJsonObject().get(name).getAsString();
     }
 
     /// Returns the request that creates a policy.
-    static String policy(String name, String rules) {
+    public static String policy(String name, String rules) {
         return "PUT acl/policy {'Name':'" + name + "','Rules':" + new JsonPrimitive(rules.replace('\'', '"')) + "}";
     }
 
     /// Runs Consul's command line against this server, and returns its output.
-    String command(Path folder, String... arguments) throws IOException {
+    public String command(Path folder, String... arguments) throws IOException {
         var run = ChildProgram.of(
                         Stream.concat(Stream.of(ForeignPrograms.find("consul").toString()), Stream.of(arguments))
                                 .toList())

@@ -65,7 +65,8 @@ class MigrateFromRocketMqTest {
         cluster.close();
     }
 
-    private static String migrate(int code, RocketMqCluster target, String... arguments) {
+    /// Runs the command, which must end with the exit code, and returns its output.
+    static String migrate(int code, RocketMqCluster target, String... arguments) {
         var printed = new ByteArrayOutputStream();
         var out = new PrintStream(printed, true, UTF_8);
         var input = new Terminal.Input() {
