@@ -94,6 +94,11 @@ record EvidenceRecord(
     }
 
     /// Returns whether this record repeats the result of an attempt on earlier code.
+    /// Returns whether this attempt has run the command that the part has now.
+    boolean isAttemptOf(EvidencePlan.Part planned) {
+        return part.equals(planned.name()) && command.equals(planned.command());
+    }
+
     boolean isCarriedOver() {
         return note.startsWith(CARRIED_OVER);
     }

@@ -5,6 +5,7 @@ import io.althing.build.release.EvidenceRecord.Outcome;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,8 +39,7 @@ record EvidenceResults(List<EvidenceRecord> records) {
     /// Returns the last attempt with this code, and with the command that the part has now.
     Optional<EvidenceRecord> current(Part part, String code) {
         return records.reversed().stream()
-                .filter(each ->
-                        each.part().equals(part.name()) && each.command().equals(part.command()))
+                .filter(each -> each.isAttemptOf(part))
                 .filter(each -> each.code().equals(code))
                 .findFirst();
     }
@@ -47,8 +47,7 @@ record EvidenceResults(List<EvidenceRecord> records) {
     /// Returns the last attempt that has run the command that the part has now, on any code.
     Optional<EvidenceRecord> lastRun(Part part) {
         return records.reversed().stream()
-                .filter(each ->
-                        each.part().equals(part.name()) && each.command().equals(part.command()))
+                .filter(each -> each.isAttemptOf(part))
                 .filter(each -> !each.isCarriedOver() && each.outcome() != Outcome.NOT_RUN)
                 .findFirst();
     }
@@ -63,6 +62,22 @@ record EvidenceResults(List<EvidenceRecord> records) {
         return records.stream().anyMatch(each -> each.part().equals(part.name()) && each.isUnexplainedFailure())
                 ? Outcome.FAILED
                 : attempt.map(EvidenceRecord::outcome).orElse(Outcome.NOT_RUN);
+    }
+
+    /// Returns the time that the required parts take one after another. A part that shared the machine with
+    /// others was slower than it is alone, so the shortest pass of each part counts. A part that has never
+    /// passed adds nothing.
+    Duration requiredTime(EvidencePlan plan) {
+        return Duration.ofSeconds(
+                plan.parts(true).stream().mapToLong(this::secondsOfShortestPass).sum());
+    }
+
+    private long secondsOfShortestPass(Part part) {
+        return records.stream()
+                .filter(each -> each.isAttemptOf(part) && each.outcome() == Outcome.PASSED)
+                .mapToLong(EvidenceRecord::seconds)
+                .min()
+                .orElse(0);
     }
 
     /// Returns the page with the results for the code of the last attempt of a required part. The page
@@ -117,6 +132,8 @@ record EvidenceResults(List<EvidenceRecord> records) {
                 .filter(each -> each.outcome() == Outcome.FAILED)
                 .count();
         return text.toString().strip()
+                + "\n\nThe shortest recorded passes of all required parts add up to %d minutes."
+                        .formatted(Math.ceilDiv(requiredTime(plan).toSeconds(), 60))
                 + "\n\nFailed attempts on this and all earlier code: %d of %d.\n".formatted(failures, records.size());
     }
 

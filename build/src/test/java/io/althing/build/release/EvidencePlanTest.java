@@ -7,7 +7,9 @@ import io.althing.build.MavenModule;
 import io.althing.build.MavenModules;
 import io.althing.build.release.EvidencePlan.Part;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -41,6 +43,13 @@ class EvidencePlanTest {
     }
 
     @Test
+    void theRequiredPartsFitIntoFourHours() throws IOException {
+        assertThat(EvidenceResults.read(CHECKOUT).requiredTime(EvidencePlan.read(CHECKOUT)))
+                .as("the recorded time of the required parts; make one of them nightly")
+                .isLessThanOrEqualTo(Duration.ofHours(4));
+    }
+
+    @Test
     void eachPartCanBeRecorded() throws IOException {
         var parts = EvidencePlan.read(CHECKOUT).parts();
         assertThat(parts).map(Part::name).doesNotHaveDuplicates();
@@ -53,6 +62,19 @@ class EvidencePlanTest {
         assertThat(Stream.concat(plan.parts().stream().map(Part::modules), Stream.of(plan.shared(), plan.critical()))
                         .flatMap(modules -> modules.prefixes().stream()))
                 .allSatisfy(path -> assertThat(CHECKOUT.resolve(path)).exists());
+    }
+
+    /// The part `slices` depends on all code, so it would hide a new program that `parts.txt` does not name.
+    @Test
+    void eachProgramIsDeclaredByARequiredPart() throws IOException {
+        List<Part> parts = EvidencePlan.read(CHECKOUT).parts(true).stream()
+                .filter(part -> !part.name().equals(EvidencePlan.SLICES))
+                .toList();
+        try (Stream<Path> programs = Files.list(CHECKOUT.resolve("programs"))) {
+            assertThat(programs.filter(Files::isDirectory).map(each -> "programs/" + each.getFileName() + "/"))
+                    .allMatch(folder ->
+                            parts.stream().anyMatch(part -> part.modules().contains(folder)));
+        }
     }
 
     /// The programs are left out, because the server is built from all features, of which a part uses few.
