@@ -38,7 +38,7 @@ final class ContentWriter {
     private final Map<String, Integer> queues = new HashMap<>();
 
     /// The delay level of the pending messages, which must become due after the migration.
-    private int pendingLevel = 4;
+    private int pendingLevel = 5;
 
     ContentWriter(ClassicClients clients, String broker) throws Exception {
         this.broker = broker;
@@ -82,8 +82,8 @@ final class ContentWriter {
         await("the short delays end", () -> System.currentTimeMillis() > settledMillis && hasAll());
     }
 
-    /// Chooses the delay of the pending messages, and returns it: 30 s, or 60 s or 120 s if the shorter
-    /// delays are below `needed`.
+    /// Chooses the delay of the pending messages, and returns it: 60 s, or 120 s if 60 s are less
+    /// than `needed`.
     Duration choosePendingDelay(Duration needed) {
         while (pendingLevel < 6 && pendingDelay().compareTo(needed) < 0) {
             pendingLevel++;

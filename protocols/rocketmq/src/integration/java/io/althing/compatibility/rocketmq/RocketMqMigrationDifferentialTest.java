@@ -114,7 +114,7 @@ class RocketMqMigrationDifferentialTest {
                         .contains(each.name(), "nothing was written");
             }
             // No message may become due while the command reads the broker, so a slow machine needs a longer delay.
-            long delayMillis = writer.choosePendingDelay(Duration.ofNanos(3 * (System.nanoTime() - startNanos) / 2))
+            long delayMillis = writer.choosePendingDelay(Duration.ofNanos(3 * (System.nanoTime() - startNanos)))
                     .toMillis();
             long firstDueMillis = System.currentTimeMillis() + delayMillis;
             writer.writePending(all);
