@@ -2,6 +2,8 @@ package io.althing.protocol.nacos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.store.cluster.FeatureLevel;
+import io.althing.store.command.Command;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -56,6 +58,19 @@ class HttpApiTest {
                 .contains("\"betaIps\":\"10.0.0.7,10.0.0.8\"", "\"content\":\"for some\"", "\"dataId\":\"beta\"");
         assertThat(send("DELETE", beta, "")).contains("\"data\":true");
         assertThat(send("GET", beta, "")).contains("\"data\":null");
+    }
+
+    @Test
+    void aLaterReleaseDoesNotChangeThePropertiesForATag() {
+        try (var server = new HttpFixture()) {
+            server.member.write(new Command.RaiseFeatureLevel(FeatureLevel.THIRD), _ -> {});
+            String file = "/v1/cs/configs?group=a&dataId=whole.properties";
+            for (String form : List.of("a%3D1&tag=first", "b%3D2", "c%3D3&tag=second", "d%3D4")) {
+                server.send("POST", file, "content=" + form);
+            }
+            assertThat(server.send("GET", file + "&tag=first", "")).isEqualTo("200 a=1");
+            assertThat(server.send("GET", file + "&tag=second", "")).isEqualTo("200 c=3");
+        }
     }
 
     @Test

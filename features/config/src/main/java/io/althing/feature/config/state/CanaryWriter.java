@@ -100,7 +100,9 @@ final class CanaryWriter {
             return false;
         }
         CURRENT.put(keys, id, current.without(canary.name()));
-        releases.releaseToAll(id, ReleaseKind.PROMOTION, canary.release(), release.file(), release.authors(), note);
+        // A later canary begins as a copy of the release, and must not inherit the label.
+        var file = reader.isWhole(release) ? release.file().withWholeCanary(false) : release.file();
+        releases.releaseToAll(id, ReleaseKind.PROMOTION, canary.release(), file, release.authors(), note);
         return true;
     }
 

@@ -148,14 +148,15 @@ public final class ConfigReader {
     }
 
     /// Returns the release of a canary with the file that its clients receive. For properties, that
-    /// file is the current release plus the differences between the canary and its base. Returns
-    /// null if this file would exceed the length limit; the canary then has no effect.
+    /// file is the current release plus the differences between the canary and its base, unless the
+    /// canary [is whole][#isWhole]. Returns null if this file would exceed the length limit; the
+    /// canary then has no effect.
     @Nullable
     Release canaryRelease(NamespaceId namespace, Canary canary, long current) {
         var release = existing(namespace, canary.release());
         // Below feature level 3, a canary from before the first release hides all later releases.
         boolean hides = canary.base() == 0 && keys.featureLevel() < FeatureLevel.THIRD;
-        if (canary.base() == current || hides || current == 0) {
+        if (canary.base() == current || hides || current == 0 || isWhole(release)) {
             return release;
         }
         var base = canary.base() == 0
@@ -174,6 +175,12 @@ public final class ConfigReader {
                         + main.text().length());
         String text = PropertiesText.rebase(base.text(), release.file().text(), main.text());
         return text.length() > NamespaceFile.TEXT_LENGTH_MAX ? null : release.withFile(main.withText(text));
+    }
+
+    /// Returns whether a canary's release replaces the current release as a whole. Members of earlier
+    /// versions ignore the file's label, so it counts only from feature level 3 on.
+    boolean isWhole(Release canary) {
+        return canary.file().isWholeCanary() && keys.featureLevel() >= FeatureLevel.THIRD;
     }
 
     /// Returns the revision of the latest change that may affect this client, even if the client's

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.feature.config.state.model.CanaryRule;
 import io.althing.feature.config.state.model.ConfigClient;
+import io.althing.feature.config.state.model.FileFormat;
 import io.althing.feature.config.state.model.NamespaceFile;
 import io.althing.feature.config.state.model.ReportStatus;
 import io.althing.store.cluster.FeatureLevel;
@@ -60,6 +61,20 @@ class CanariesTest {
         assertThat(config.text(ORDERS, client("one", TESTER))).isEqualTo("a=2\nb=1\n");
         config.done(new ConfigOperation.EndCanary(ORDERS, "canary", true));
         assertThat(config.text(ORDERS)).isEqualTo("a=2\nb=1\n");
+    }
+
+    @Test
+    void aWholeCanaryIgnoresLaterReleasesFromTheThirdLevelOn() {
+        var file = new NamespaceFile(FileFormat.PROPERTIES, "a=2\n").withWholeCanary(true);
+        config.done(publish(ORDERS, "a=1\n"));
+        config.done(ConfigOperation.StartCanary.manual(ORDERS, "canary", file, ip(TESTER)));
+        config.done(publish(ORDERS, "a=1\nb=1\n"));
+        assertThat(config.text(ORDERS, client("one", TESTER))).isEqualTo("a=2\nb=1\n");
+
+        config.apply(new Command.RaiseFeatureLevel(FeatureLevel.THIRD));
+        assertThat(config.text(ORDERS, client("one", TESTER))).isEqualTo("a=2\n");
+        config.done(new ConfigOperation.EndCanary(ORDERS, "canary", true));
+        assertThat(config.reader().read(ORDERS, client("one", TESTER)).file()).isEqualTo(file.withWholeCanary(false));
     }
 
     @Test

@@ -33,6 +33,7 @@ record NacosFile(@Nullable Content main, SortedMap<String, Gray> grays, String o
     private static final String TYPE = "type";
     private static final String APP = "appName";
     private static final String DATA_KEY = "encryptedDataKey";
+    private static final String WHOLE_CANARY = "whole-canary";
 
     /// The types that all versions of Nacos keep. Nacos 3 also keeps `toml`. Each
     /// version stores the other types as `text`.
@@ -140,7 +141,7 @@ record NacosFile(@Nullable Content main, SortedMap<String, Gray> grays, String o
                 .toList();
         return MigratedCanary.newBuilder()
                 .setName(isBeta ? BETA : "tag-" + rule)
-                .setFile(file)
+                .setFile(file.toBuilder().putLabels(WHOLE_CANARY, "true"))
                 .setRule(
                         isBeta
                                 ? CanaryRule.newBuilder().addAllIps(selected)

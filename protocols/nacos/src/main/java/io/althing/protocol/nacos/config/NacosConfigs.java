@@ -200,8 +200,8 @@ public final class NacosConfigs {
                     Collections.emptySortedSet(),
                     0);
             String name = isBeta ? BETA : TAG + publication.tag();
-            operation =
-                    CompletableFuture.completedFuture(ConfigOperation.StartCanary.manual(namespace, name, file, rule));
+            operation = CompletableFuture.completedFuture(
+                    ConfigOperation.StartCanary.manual(namespace, name, file.withWholeCanary(true), rule));
         } else {
             CompletableFuture<Long> replaced = publication.casMd5().isEmpty()
                     ? CompletableFuture.completedFuture(ConfigOperation.ANY)

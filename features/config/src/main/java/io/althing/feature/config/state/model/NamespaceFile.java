@@ -15,6 +15,9 @@ public record NamespaceFile(FileFormat format, String text, SortedMap<String, St
     @Limit(of = "configuration file", per = Limit.Per.REQUEST, unit = Limit.Unit.CHARACTERS)
     public static final int TEXT_LENGTH_MAX = 1 << 20;
 
+    /// The label of a canary's file that later releases do not change, even if it has properties.
+    private static final String WHOLE_CANARY = "whole-canary";
+
     public NamespaceFile {
         labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
     }
@@ -30,6 +33,18 @@ public record NamespaceFile(FileFormat format, String text, SortedMap<String, St
         var file = new NamespaceFile(format, other, labels);
         file.validate();
         return file;
+    }
+
+    /// Returns whether the clients of a canary receive exactly this file, as those of Nacos' gray releases do.
+    public boolean isWholeCanary() {
+        return labels.containsKey(WHOLE_CANARY);
+    }
+
+    /// Returns a copy for which [#isWholeCanary] has the given result.
+    public NamespaceFile withWholeCanary(boolean isWhole) {
+        var changed = new TreeMap<>(labels);
+        changed.compute(WHOLE_CANARY, (_, _) -> isWhole ? "true" : null);
+        return new NamespaceFile(format, text, changed);
     }
 
     @Override
