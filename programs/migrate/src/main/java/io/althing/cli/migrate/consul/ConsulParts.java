@@ -16,6 +16,9 @@ import java.util.Optional;
 /// The parts of a Consul migration for keys, prepared queries and the catalog. [#key], [#query] and
 /// [#registration] reduce an item to the fields that must be equal in the source and the cluster.
 final class ConsulParts {
+    /// The cluster limits the size of a check, so a longer output is cut. Consul's agents keep only 4 KiB.
+    private static final int OUTPUT_LENGTH_MAX = 8_192;
+
     private ConsulParts() {}
 
     static ObjectNode key(ObjectNode key) {
@@ -97,7 +100,12 @@ final class ConsulParts {
                             "TaggedAddresses",
                             "EnableTagOverride"));
         } else if (registration.get("Check") instanceof ObjectNode check) {
-            essence.set("Check", pick(check, "CheckID", "Name", "Status", "Output", "Notes", "ServiceID"));
+            ObjectNode kept = pick(check, "CheckID", "Name", "Status", "Output", "Notes", "ServiceID");
+            String output = text(kept, "Output");
+            if (output.codePointCount(0, output.length()) > OUTPUT_LENGTH_MAX) {
+                kept.put("Output", output.substring(0, output.offsetByCodePoints(0, OUTPUT_LENGTH_MAX)));
+            }
+            essence.set("Check", kept);
         }
         return essence;
     }
