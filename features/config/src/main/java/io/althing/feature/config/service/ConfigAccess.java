@@ -69,15 +69,18 @@ public final class ConfigAccess {
     /// @return a future that fails with `NOT_FOUND` if the namespace has no file
     public CompletableFuture<EffectiveConfig> read(
             Caller caller, NamespaceId namespace, ConfigClient client, long knownRevision) {
-        return read(caller, _ -> new Target(namespace, client), knownRevision, (_, config) -> config);
+        return state.readEvenWithoutLeader(caller, ReadPermission.ANY_USER, knownRevision, keys -> {
+            state.require(caller, ConfigRights.toRead(ConfigPermission.RELEASES, namespace));
+            return effective(caller, new ConfigReader(keys), namespace, client);
+        });
     }
 
-    /// Reads the configuration that a client receives, for a protocol that must first look up which
-    /// namespace a request means.
+    /// Reads the configuration [as items][ConfigReader#readAsItems], for a protocol that must first
+    /// look up which namespace a request means.
     ///
     /// @param target determines the namespace and the client, from the same state that is then read
     /// @param response builds the result from the target and its configuration
-    public <T> CompletableFuture<T> read(
+    public <T> CompletableFuture<T> readAsItems(
             Caller caller,
             Function<ConfigReader, Target> target,
             long knownRevision,
@@ -86,7 +89,8 @@ public final class ConfigAccess {
             var reader = new ConfigReader(keys);
             var found = target.apply(reader);
             state.require(caller, ConfigRights.toRead(ConfigPermission.RELEASES, found.namespace()));
-            return response.apply(found, effective(caller, reader, found.namespace(), found.client()));
+            var config = reader.readAsItems(lookup(reader, found.namespace(), found.client()), found.client());
+            return response.apply(found, permitted(caller, reader, found.namespace(), config));
         });
     }
 
@@ -125,7 +129,12 @@ public final class ConfigAccess {
     }
 
     private EffectiveConfig effective(Caller caller, ConfigReader reader, NamespaceId namespace, ConfigClient client) {
-        var config = reader.read(lookup(reader, namespace, client), client);
+        return permitted(caller, reader, namespace, reader.read(lookup(reader, namespace, client), client));
+    }
+
+    /// Checks that the caller may read all sources of a configuration, and decrypts their secrets.
+    private EffectiveConfig permitted(
+            Caller caller, ConfigReader reader, NamespaceId namespace, @Nullable EffectiveConfig config) {
         if (config == null) {
             throw ConfigRefusal.NO_SUCH_RELEASE.because("the namespace " + namespace.path() + " has no release");
         }

@@ -38,7 +38,7 @@ final class CanaryWriter {
         if (current.canaries().size() >= CANARIES_MAX) {
             throw ConfigRefusal.tooMany();
         }
-        checkApproval(id, start.file());
+        checkApproval(id, asRelease(start.file(), start.name()));
         releases.checkFile(id, start.file(), start.checkedSettings());
         long revision = releases.add(id, ReleaseKind.CANARY, 0, start.file(), releases.authors(), note);
         long afterMillis = Math.min(start.promoteAfterMillis(), Long.MAX_VALUE - note.millis());
@@ -51,6 +51,11 @@ final class CanaryWriter {
                 afterMillis == 0 ? 0 : keys.timeAfter(afterMillis),
                 "");
         CURRENT.put(keys, id, current.with(canary));
+    }
+
+    /// Returns the file of a canary as it would be released to all clients.
+    private NamespaceFile asRelease(NamespaceFile file, String canary) {
+        return reader.isWhole(file, canary) ? file.withoutWholeLabel() : file;
     }
 
     private void checkApproval(NamespaceId id, NamespaceFile file) {
@@ -100,8 +105,7 @@ final class CanaryWriter {
             return false;
         }
         CURRENT.put(keys, id, current.without(canary.name()));
-        // A later canary begins as a copy of the release, and must not inherit the label.
-        var file = reader.isWhole(release) ? release.file().withWholeCanary(false) : release.file();
+        var file = asRelease(release.file(), canary.name());
         releases.releaseToAll(id, ReleaseKind.PROMOTION, canary.release(), file, release.authors(), note);
         return true;
     }

@@ -87,6 +87,16 @@ public final class ConfigReader {
     /// Returns the configuration that a client receives, using an existing lookup. The lookup must
     /// have been made for the client's zone at this reader's [#storeRevision].
     public @Nullable EffectiveConfig read(ConfigLookup lookup, ConfigClient client) {
+        return read(lookup, client, false);
+    }
+
+    /// Does the same for a client that merges the items of files in every format, as Apollo's does.
+    /// An empty file may have no item, so the sources also include the file that it would hide.
+    public @Nullable EffectiveConfig readAsItems(ConfigLookup lookup, ConfigClient client) {
+        return read(lookup, client, true);
+    }
+
+    private @Nullable EffectiveConfig read(ConfigLookup lookup, ConfigClient client, boolean doesEmptyInherit) {
         var sources = new ArrayList<Release>();
         var version = new StringJoiner("+");
         for (NamespaceId level : lookup.levels()) {
@@ -95,9 +105,9 @@ public final class ConfigReader {
                 continue;
             }
             sources.add(source);
-            // An empty file may lack even Apollo's item `content`. Apollo's clients then inherit that item.
-            boolean isEmptyOverride =
-                    sources.size() == 1 && source.file().text().isEmpty();
+            boolean isEmptyOverride = doesEmptyInherit
+                    && sources.size() == 1
+                    && source.file().text().isEmpty();
             if (source.file().format() != FileFormat.PROPERTIES && !isEmptyOverride) {
                 break;
             }
@@ -156,7 +166,7 @@ public final class ConfigReader {
         var release = existing(namespace, canary.release());
         // Below feature level 3, a canary from before the first release hides all later releases.
         boolean hides = canary.base() == 0 && keys.featureLevel() < FeatureLevel.THIRD;
-        if (canary.base() == current || hides || current == 0 || isWhole(release)) {
+        if (canary.base() == current || hides || current == 0 || isWhole(release.file(), canary.name())) {
             return release;
         }
         var base = canary.base() == 0
@@ -177,10 +187,10 @@ public final class ConfigReader {
         return text.length() > NamespaceFile.TEXT_LENGTH_MAX ? null : release.withFile(main.withText(text));
     }
 
-    /// Returns whether a canary's release replaces the current release as a whole. Members of earlier
+    /// Returns whether a canary's file replaces the current release as a whole. Members of earlier
     /// versions ignore the file's label, so it counts only from feature level 3 on.
-    boolean isWhole(Release canary) {
-        return canary.file().isWholeCanary() && keys.featureLevel() >= FeatureLevel.THIRD;
+    boolean isWhole(NamespaceFile file, String canary) {
+        return file.isWholeFor(canary) && keys.featureLevel() >= FeatureLevel.THIRD;
     }
 
     /// Returns the revision of the latest change that may affect this client, even if the client's

@@ -12,7 +12,8 @@ import java.util.function.UnaryOperator;
 ///
 /// @param sources the releases that contribute: first the namespace's own, then those that it
 ///     inherits from. There is at least one. There are several only if all are properties files, or
-///     if the first is empty. For a canary, the file includes later releases to all clients
+///     if [ConfigReader#readAsItems] has found an empty file. For a canary, the file includes later
+///     releases to all clients
 /// @param version a text that changes whenever the file changes, so that a client can ask whether
 ///     its copy is current
 /// @param revision the revision of the latest change that may affect the client: see

@@ -65,7 +65,7 @@ class CanariesTest {
 
     @Test
     void aWholeCanaryIgnoresLaterReleasesFromTheThirdLevelOn() {
-        var file = new NamespaceFile(FileFormat.PROPERTIES, "a=2\n").withWholeCanary(true);
+        var file = new NamespaceFile(FileFormat.PROPERTIES, "a=2\n").wholeFor("canary");
         config.done(publish(ORDERS, "a=1\n"));
         config.done(ConfigOperation.StartCanary.manual(ORDERS, "canary", file, ip(TESTER)));
         config.done(publish(ORDERS, "a=1\nb=1\n"));
@@ -74,7 +74,7 @@ class CanariesTest {
         config.apply(new Command.RaiseFeatureLevel(FeatureLevel.THIRD));
         assertThat(config.text(ORDERS, client("one", TESTER))).isEqualTo("a=2\n");
         config.done(new ConfigOperation.EndCanary(ORDERS, "canary", true));
-        assertThat(config.reader().read(ORDERS, client("one", TESTER)).file()).isEqualTo(file.withWholeCanary(false));
+        assertThat(config.reader().read(ORDERS, client("one", TESTER)).file()).isEqualTo(file.withoutWholeLabel());
     }
 
     @Test

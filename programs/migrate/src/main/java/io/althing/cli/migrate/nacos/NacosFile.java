@@ -139,9 +139,10 @@ record NacosFile(@Nullable Content main, SortedMap<String, Gray> grays, String o
                 .distinct()
                 .sorted()
                 .toList();
+        String name = isBeta ? BETA : "tag-" + rule;
         return MigratedCanary.newBuilder()
-                .setName(isBeta ? BETA : "tag-" + rule)
-                .setFile(file.toBuilder().putLabels(WHOLE_CANARY, "true"))
+                .setName(name)
+                .setFile(file.toBuilder().putLabels(WHOLE_CANARY, name))
                 .setRule(
                         isBeta
                                 ? CanaryRule.newBuilder().addAllIps(selected)

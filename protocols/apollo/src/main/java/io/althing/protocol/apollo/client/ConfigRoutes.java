@@ -54,7 +54,7 @@ public record ConfigRoutes(
         var client = client(request);
         // A file can come from another cluster, or from the application that owns a public namespace.
         Set<NamespaceId> sources = ConcurrentHashMap.newKeySet();
-        return access.read(
+        return access.readAsItems(
                         caller,
                         reader -> target(access, caller, reader, id, client),
                         knownRevision(request),

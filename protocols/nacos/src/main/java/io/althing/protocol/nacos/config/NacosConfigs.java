@@ -201,7 +201,7 @@ public final class NacosConfigs {
                     0);
             String name = isBeta ? BETA : TAG + publication.tag();
             operation = CompletableFuture.completedFuture(
-                    ConfigOperation.StartCanary.manual(namespace, name, file.withWholeCanary(true), rule));
+                    ConfigOperation.StartCanary.manual(namespace, name, file.wholeFor(name), rule));
         } else {
             CompletableFuture<Long> replaced = publication.casMd5().isEmpty()
                     ? CompletableFuture.completedFuture(ConfigOperation.ANY)

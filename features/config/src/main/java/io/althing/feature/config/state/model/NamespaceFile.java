@@ -15,7 +15,8 @@ public record NamespaceFile(FileFormat format, String text, SortedMap<String, St
     @Limit(of = "configuration file", per = Limit.Per.REQUEST, unit = Limit.Unit.CHARACTERS)
     public static final int TEXT_LENGTH_MAX = 1 << 20;
 
-    /// The label of a canary's file that later releases do not change, even if it has properties.
+    /// The label of a canary's file that later releases do not change, even if it has properties. Its
+    /// value is the canary's name, so that it has no effect on another canary that begins as a copy.
     private static final String WHOLE_CANARY = "whole-canary";
 
     public NamespaceFile {
@@ -35,15 +36,21 @@ public record NamespaceFile(FileFormat format, String text, SortedMap<String, St
         return file;
     }
 
-    /// Returns whether the clients of a canary receive exactly this file, as those of Nacos' gray releases do.
-    public boolean isWholeCanary() {
-        return labels.containsKey(WHOLE_CANARY);
+    /// Returns a copy that the clients of a canary receive unchanged, as those of Nacos' gray releases do.
+    public NamespaceFile wholeFor(String canary) {
+        var changed = new TreeMap<>(labels);
+        changed.put(WHOLE_CANARY, canary);
+        return new NamespaceFile(format, text, changed);
     }
 
-    /// Returns a copy for which [#isWholeCanary] has the given result.
-    public NamespaceFile withWholeCanary(boolean isWhole) {
+    public boolean isWholeFor(String canary) {
+        return canary.equals(labels.get(WHOLE_CANARY));
+    }
+
+    /// Returns a copy without the label that [#wholeFor] adds.
+    public NamespaceFile withoutWholeLabel() {
         var changed = new TreeMap<>(labels);
-        changed.compute(WHOLE_CANARY, (_, _) -> isWhole ? "true" : null);
+        changed.remove(WHOLE_CANARY);
         return new NamespaceFile(format, text, changed);
     }
 
