@@ -93,12 +93,12 @@ record EvidenceRecord(
         return new EvidenceRecord(part, began, laterCommit, laterCode, outcome, seconds, counts, command, origin);
     }
 
-    /// Returns whether this record repeats the result of an attempt on earlier code.
     /// Returns whether this attempt has run the command that the part has now.
     boolean isAttemptOf(EvidencePlan.Part planned) {
         return part.equals(planned.name()) && command.equals(planned.command());
     }
 
+    /// Returns whether this record repeats the result of an attempt on earlier code.
     boolean isCarriedOver() {
         return note.startsWith(CARRIED_OVER);
     }
