@@ -35,6 +35,10 @@ final class KeyWrites {
     /// A key with a larger value does not fit into a transaction.
     private static final int TRANSACTION_BYTES_MAX = 300 << 10;
 
+    /// Consul accepts a transaction of 512 KiB, with the values in Base64. An unlock needs no room for other
+    /// operations.
+    private static final int UNLOCK_BYTES_MAX = 380 << 10;
+
     /// How often one write locks and unlocks a key to raise its `LockIndex`. The rest is deferred.
     private static final int LOCK_STEPS_MAX = 20;
 
@@ -62,6 +66,12 @@ final class KeyWrites {
     /// Returns whether an item fits into a transaction, in which its `LockIndex` can be raised.
     static boolean canRaiseLockIndex(MigrationItem item) {
         return item.getSerializedSize() <= TRANSACTION_BYTES_MAX && item.getHold() != MigrationItem.Hold.STAND_IN;
+    }
+
+    /// Returns whether an item is written outside a transaction. Only a transaction can write a key such as `a//b`.
+    private static boolean isWrittenAlone(MigrationItem item, int transactionBytesMax) {
+        return item.getSerializedSize() > transactionBytesMax
+                && ConsulSystem.hasUrl(item.getName().toStringUtf8());
     }
 
     /// Returns whether the operations for an item may leave its `LockIndex` behind.
@@ -175,9 +185,7 @@ final class KeyWrites {
                 continue;
             }
             List<ObjectNode> conditional = ifUnchanged(operations, old);
-            // Only a transaction can write a key such as `a//b`. Consul accepts one with up to about 380 KiB of values.
-            if (item.getSerializedSize() > TRANSACTION_BYTES_MAX
-                    && ConsulSystem.hasUrl(item.getName().toStringUtf8())) {
+            if (isWrittenAlone(item, TRANSACTION_BYTES_MAX)) {
                 writes.put(List.of(item), () -> writeLarge(item, old, session));
             } else if (conditional.size() == 1 && item.getHold() != MigrationItem.Hold.OWNED) {
                 plain.put(item, conditional.getFirst());
@@ -288,6 +296,7 @@ final class KeyWrites {
     }
 
     /// Writes a value outside a transaction. The key's own index then takes the place of the marks.
+    /// Consul has no conditional lock or unlock there, so for these the index is checked just before the write.
     private boolean writeLarge(MigrationItem item, @Nullable ObjectNode old, String session) throws IOException {
         String key = item.getName().toStringUtf8();
         boolean isLocked = old != null && !text(old, "Session").isEmpty();
@@ -303,21 +312,29 @@ final class KeyWrites {
                         item.getValue()));
     }
 
+    /// Ends stand-ins. If that fails for a key, the key has changed, and that change causes another attempt.
     void release(List<MigrationItem> items) throws IOException {
-
         String session = session();
         Map<String, ObjectNode> now = servers.entries(
                 items.stream().map(item -> item.getName().toStringUtf8()).toList());
         for (MigrationItem item : items) {
             String key = item.getName().toStringUtf8();
             ObjectNode entry = now.get(key);
-            if (entry != null && !session.isEmpty() && text(entry, "Session").equals(session)) {
-                ObjectNode unlock = ConsulData.pick(entry, "Key", "Value", "Flags", "Session");
-                unlock.put("Verb", "unlock");
-                // If this fails, the key has changed, and that change causes another attempt.
-                commit(List.of(
-                        at("check-index", key, number(entry, "ModifyIndex")),
-                        item.getAbsent() ? operation("delete", key) : unlock));
+            if (entry == null || session.isEmpty() || !text(entry, "Session").equals(session)) {
+                continue;
+            }
+            // An unlock also writes the value and the flags, so it repeats those that Consul has.
+            MigrationItem freed = item.toBuilder()
+                    .setHold(MigrationItem.Hold.FREE)
+                    .setValue(ByteString.copyFrom(Base64.getDecoder().decode(text(entry, "Value"))))
+                    .setFlags(Long.parseUnsignedLong(text(entry, "Flags")))
+                    .build();
+            if (item.getAbsent()) {
+                commit(List.of(unchanged(key, entry), operation("delete", key)));
+            } else if (isWrittenAlone(freed, UNLOCK_BYTES_MAX)) {
+                writeLarge(freed, entry, session);
+            } else {
+                commit(List.of(unchanged(key, entry), with("unlock", freed, session)));
             }
         }
     }

@@ -10,6 +10,7 @@ import static io.althing.compatibility.consul.migration.ConsulContents.keys;
 import static io.althing.compatibility.consul.migration.ConsulContents.list;
 import static io.althing.compatibility.consul.migration.ConsulContents.text;
 import static io.althing.compatibility.consul.migration.MigrationCases.encoded;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonObject;
@@ -79,6 +80,30 @@ class ConsulMigrationDifferentialTest {
                 cases ->
                         Stream.of(150, 40, 40, 40, 40, 40).map(cases::keyWrites).toList(),
                 this::followKeys);
+    }
+
+    /// The value does not fit into a transaction of Consul, which releases all other stand-ins.
+    @Test
+    @Tag("thorough")
+    void aLockWithALargeValueIsReleasedAfterARollback() throws IOException {
+        try (var consul = SecuredServer.consul(folder);
+                var member = memberWithoutAcls();
+                var ctl = new MigrateCtl(member.cluster(), MANAGEMENT)) {
+            consul.ok(MANAGEMENT, policy("app", "key_prefix '' { policy = 'write' }"));
+            ctl.start("follow consul --from 127.0.0.1:" + consul.http()).awaitOutput("phase: following");
+            ctl.run(0, "switch");
+            var toMember = new MigrationCases.Writer(member);
+            toMember.write(List.of("PUT kv/large?flags=7&acquire=$release $BYTES(500000)"));
+            ctl.run(0, "rollback");
+            assertThat(liveKeys(consul).get("key large").get("isHeld").getAsBoolean())
+                    .isTrue();
+
+            toMember.write(List.of("PUT session/destroy/$release"));
+            var expected = liveKeys(member);
+            awaitEqual(expected, () -> liveKeys(consul));
+            compare("released", expected, liveKeys(consul));
+            assertThat(found).isEmpty();
+        }
     }
 
     @Test
