@@ -1,6 +1,8 @@
 package io.althing.feature.config.state;
 
 import static io.althing.feature.config.state.ConfigFixture.ORDERS;
+import static io.althing.feature.config.state.ConfigFixture.client;
+import static io.althing.feature.config.state.ConfigFixture.ip;
 import static io.althing.feature.config.state.ConfigFixture.properties;
 import static io.althing.feature.config.state.ConfigFixture.publish;
 import static io.althing.feature.config.state.ConfigFixture.save;
@@ -10,13 +12,17 @@ import io.althing.feature.config.state.model.NamespaceSettings;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.User;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.AuthChange;
+import io.althing.store.command.Command;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class DraftsTest {
+    private static final String TESTER = "10.0.0.7";
+
     private final ConfigFixture config = new ConfigFixture();
 
     private ConfigOperation.ReleaseDraft release(long atMillis) {
@@ -45,6 +51,26 @@ class DraftsTest {
         assertThat(config.reader().draft(ORDERS)).isNull();
         assertThat(config.reader().history(ORDERS, Long.MAX_VALUE, 1).getFirst().authors())
                 .containsExactly("ann");
+    }
+
+    /// A member of 1.1 compares the label of a whole canary too, and all members must decide alike.
+    @Test
+    void aWholeCanaryMatchesAnApprovedDraftFromTheThirdLevelOn() {
+        config.done(new ConfigOperation.PutSettings(ORDERS, new NamespaceSettings("", false, null, 1, 0, ""), 0));
+        long draft = config.done(save(ORDERS, "a=1", 0));
+        config.user = "bob";
+        config.done(new ConfigOperation.ReviewDraft(ORDERS, draft, true));
+        assertThat(config.refusal(wholeCanary("a=1"))).isEqualTo(ConfigRefusal.NOT_APPROVED);
+
+        config.apply(new Command.RaiseFeatureLevel(FeatureLevel.THIRD));
+        assertThat(config.refusal(wholeCanary("a=2"))).isEqualTo(ConfigRefusal.NOT_APPROVED);
+        config.done(wholeCanary("a=1"));
+        assertThat(config.text(ORDERS, client("one", TESTER))).isEqualTo("a=1");
+    }
+
+    private static ConfigOperation wholeCanary(String text) {
+        return ConfigOperation.StartCanary.manual(
+                ORDERS, "beta", properties(text).wholeFor("beta"), ip(TESTER));
     }
 
     @Test
