@@ -294,6 +294,11 @@ public final class ConfigAccess {
         return state.teams().ofCaller(caller);
     }
 
+    /// Returns whether two environments belong to the same team, or both to none.
+    public boolean haveSameOwner(String environment, String other) {
+        return Objects.equals(state.teams().ofName(environment), state.teams().ofName(other));
+    }
+
     /// See [StateAccess#requireWatch].
     public void requireWatch(Caller caller) {
         state.requireWatch(caller);

@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Finds the stored spelling of a name, for protocols that ignore the case of the letters A to Z.
@@ -21,10 +22,13 @@ import java.util.stream.Stream;
 /// candidate spelling, and computing the first spelling at or after that key. It is used only for
 /// reads, never while the log is applied.
 public final class NameSpelling {
-    /// The maximum number of keys that one search reads. A search reads about one key for each
-    /// position at which other stored names diverge from the name. If it needs more reads, it finds
-    /// only the exact spelling that was requested.
+    /// The maximum number of keys that a search within one environment reads. A search reads about
+    /// one key for each position at which other stored names diverge from the name. If it needs more
+    /// reads, it finds only the exact spelling that was requested.
     private static final int READS_MAX = 128;
+
+    /// A name with this suffix is the first name after the name itself.
+    private static final char SMALLEST_CHARACTER = 1;
 
     private static final int CASE_BIT = 0x20;
 
@@ -34,50 +38,96 @@ public final class NameSpelling {
         this.keys = keys;
     }
 
-    /// Returns the stored spelling of the name of an application, environment, cluster or
-    /// namespace; empty if no spelling of it is stored.
+    /// Returns the stored spelling of the name of a cluster or namespace; empty if no spelling of
+    /// it is stored.
     ///
     /// @param before the preceding names of the path, starting with the organisation, in their
     ///     stored spelling
     public Optional<String> of(List<String> before, String name) {
-        return find(CURRENT, before, name, id -> id.names().get(before.size()));
+        return all(name, READS_MAX, namesAfter(before)).findFirst();
     }
 
     /// Returns the spelling of the public namespace with this name in the same environment.
     public Optional<String> ofPublic(NamespaceId id) {
-        return find(PUBLIC_OWNERS, List.of(id.organisation(), id.environment()), id.name(), PublicName::name);
+        var names = names(PUBLIC_OWNERS, List.of(id.organisation(), id.environment()), PublicName::name);
+        return all(id.name(), READS_MAX, names).findFirst();
     }
 
-    private <K> Optional<String> find(Table<K, ?> table, List<String> before, String name, Function<K, String> nameOf) {
-        var all = table.where(before.toArray());
-        return find(
-                name,
-                from -> all.from(Stream.concat(before.stream(), Stream.of(from)).toArray()).keys(keys, 1).stream()
-                        .map(nameOf)
-                        .findFirst());
-    }
-
-    /// Returns the stored spelling of a name; empty if none is found.
+    /// Returns all stored spellings of an application's name.
     ///
-    /// @param ceiling returns the first stored name that is not less than its argument, in UTF-8
-    ///     byte order
-    static Optional<String> find(String name, Function<String, Optional<String>> ceiling) {
+    /// All teams store applications in one organisation, so a limit on the reads would let one team
+    /// hide the names of another. The search reads at most one key for each stored application, like
+    /// a list of them. Call it once for each request.
+    public Stream<String> allOfApplication(String organisation, String name) {
+        return all(name, Long.MAX_VALUE, namesAfter(List.of(organisation)));
+    }
+
+    /// Returns the spelling that a namespace's application has in the namespace's environment. If
+    /// it has nothing there, returns its spelling in a related environment. See [#allOfApplication]
+    /// for the cost.
+    public Optional<String> ofApplication(NamespaceId id, Predicate<String> isRelatedEnvironment) {
+        return ofApplicationIf(
+                        id, environments -> environments.apply(id.environment()).equals(Optional.of(id.environment())))
+                .or(() -> ofApplicationIf(
+                        id,
+                        environments -> Stream.iterate(
+                                        environments.apply(""),
+                                        Optional::isPresent,
+                                        last -> environments.apply(last.orElseThrow() + SMALLEST_CHARACTER))
+                                .flatMap(Optional::stream)
+                                .anyMatch(isRelatedEnvironment)));
+    }
+
+    private Optional<String> ofApplicationIf(NamespaceId id, Predicate<Ceiling> hasFittingEnvironment) {
+        return allOfApplication(id.organisation(), id.application())
+                .filter(each -> hasFittingEnvironment.test(namesAfter(List.of(id.organisation(), each))))
+                .findFirst();
+    }
+
+    /// Returns the first stored name that is not less than its argument, in UTF-8 byte order.
+    interface Ceiling extends Function<String, Optional<String>> {}
+
+    private Ceiling namesAfter(List<String> before) {
+        return names(CURRENT, before, id -> id.names().get(before.size()));
+    }
+
+    private <K> Ceiling names(Table<K, ?> table, List<String> before, Function<K, String> nameOf) {
+        var all = table.where(before.toArray());
+        return from -> all.from(Stream.concat(before.stream(), Stream.of(from)).toArray()).keys(keys, 1).stream()
+                .map(nameOf)
+                .findFirst();
+    }
+
+    /// Returns the stored spellings of a name as a lazy stream, with the requested one first.
+    ///
+    /// @param readsMax the maximum number of reads until the next spelling is found
+    static Stream<String> all(String name, long readsMax, Ceiling ceiling) {
         if (!NamespaceId.isName(name)) {
-            return Optional.empty();
+            return Stream.empty();
         }
-        if (ceiling.apply(name).equals(Optional.of(name))) {
-            return Optional.of(name);
-        }
+        Optional<String> first = ceiling.apply(name).filter(name::equals).or(() -> next(name, "", readsMax, ceiling));
+        return Stream.iterate(first, Optional::isPresent, last -> {
+                    String found = last.orElseThrow();
+                    return next(name, found.equals(name) ? "" : found + SMALLEST_CHARACTER, readsMax, ceiling);
+                })
+                .flatMap(Optional::stream);
+    }
+
+    /// Returns the first stored spelling that is not less than `from`, and is not the requested one.
+    private static Optional<String> next(String name, String from, long readsMax, Ceiling ceiling) {
         byte[] key = terminated(name);
-        toUpperCase(key, 0);
-        for (int reads = 1; reads < READS_MAX; reads++) {
-            var stored = ceiling.apply(new String(key, 0, key.length - 1, StandardCharsets.UTF_8));
-            if (stored.isEmpty() || !skipTo(terminated(stored.get()), key)) {
+        String passed = from;
+        for (long reads = 1; reads < readsMax && skipTo(terminated(passed), key); reads++) {
+            String stored = ceiling.apply(new String(key, 0, key.length - 1, StandardCharsets.UTF_8))
+                    .orElse(null);
+            if (stored == null) {
                 break;
             }
-            if (Arrays.equals(key, terminated(stored.get()))) {
-                return stored;
+            boolean isSpelling = skipTo(terminated(stored), key) && Arrays.equals(key, terminated(stored));
+            if (isSpelling && !stored.equals(name)) {
+                return Optional.of(stored);
             }
+            passed = stored + SMALLEST_CHARACTER;
         }
         return Optional.empty();
     }

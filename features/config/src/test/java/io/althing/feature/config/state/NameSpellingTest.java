@@ -2,9 +2,12 @@ package io.althing.feature.config.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class NameSpellingTest {
@@ -12,9 +15,9 @@ class NameSpellingTest {
     private int reads;
 
     /// The names of these tests have the same order in UTF-16 and in UTF-8.
-    private Optional<String> find(String name) {
+    private Stream<String> all(String name, long readsMax) {
         reads = 0;
-        return NameSpelling.find(name, from -> {
+        return NameSpelling.all(name, readsMax, from -> {
             reads++;
             return Optional.ofNullable(names.ceiling(from));
         });
@@ -36,10 +39,11 @@ class NameSpellingTest {
             names.add(name(random));
             for (int j = 0; j < 20; j++) {
                 String name = name(random);
-                var expected = names.contains(name)
-                        ? Optional.of(name)
-                        : names.stream().filter(name::equalsIgnoreCase).findFirst();
-                assertThat(find(name)).as(name + " in " + names).isEqualTo(expected);
+                var expected = names.stream()
+                        .filter(name::equalsIgnoreCase)
+                        .sorted(Comparator.comparing(each -> !each.equals(name)))
+                        .toList();
+                assertThat(all(name, Long.MAX_VALUE)).as(name + " in " + names).isEqualTo(expected);
             }
         }
     }
@@ -49,7 +53,16 @@ class NameSpellingTest {
         for (int i = 1024; i < 2048; i++) {
             names.add(Integer.toBinaryString(i).replace('0', 'a').replace('1', 'A') + "aaaab");
         }
-        assertThat(find("a".repeat(15) + "c")).isEmpty();
+        assertThat(all("a".repeat(15) + "c", 128)).isEmpty();
         assertThat(reads).isLessThanOrEqualTo(128);
+        assertThat(all("a".repeat(15) + "c", Long.MAX_VALUE)).isEmpty();
+        assertThat(reads).isLessThanOrEqualTo(names.size() + 2);
+    }
+
+    @Test
+    void theRequestedSpellingCostsOneRead() {
+        names.addAll(List.of("ORDERS", "Orders", "orders"));
+        assertThat(all("Orders", Long.MAX_VALUE).findFirst()).contains("Orders");
+        assertThat(reads).isOne();
     }
 }

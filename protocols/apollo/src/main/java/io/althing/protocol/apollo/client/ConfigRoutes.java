@@ -56,7 +56,8 @@ public record ConfigRoutes(
         Set<NamespaceId> sources = ConcurrentHashMap.newKeySet();
         return access.readAsItems(
                         caller,
-                        reader -> target(access, caller, reader, id, client),
+                        reader ->
+                                target(access, caller, reader, Namespaces.application(access, reader, id), id, client),
                         knownRevision(request),
                         (target, config) -> {
                             sentReleases.add(target.client(), config);
@@ -70,12 +71,19 @@ public record ConfigRoutes(
 
     /// Returns the namespace and the client with their names spelled as they are stored. Apollo
     /// treats the client's data centre as the name of a cluster, which it prefers to `default`.
+    ///
+    /// @param application the result of [Namespaces#application] for the id
     static ConfigAccess.Target target(
-            ConfigAccess access, Caller caller, ConfigReader reader, NamespaceId id, ConfigClient client) {
-        var stored = Namespaces.stored(reader, id, client.zone());
+            ConfigAccess access,
+            Caller caller,
+            ConfigReader reader,
+            String application,
+            NamespaceId id,
+            ConfigClient client) {
+        var stored = Namespaces.stored(reader, application, id, client.zone());
         String zone = Namespaces.cluster(reader, stored, client.zone());
         if (stored.cluster().equals(NamespaceId.DEFAULT) && NamespaceId.isName(zone)) {
-            var inZone = Namespaces.stored(reader, id.inCluster(zone), "");
+            var inZone = Namespaces.stored(reader, application, id.inCluster(zone), "");
             stored = access.mayRead(caller, ConfigPermission.RELEASES, inZone) ? inZone : stored;
         }
         return new ConfigAccess.Target(stored, new ConfigClient(client.id(), client.ip(), zone, client.labels()));

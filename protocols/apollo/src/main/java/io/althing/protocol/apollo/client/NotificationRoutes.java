@@ -154,8 +154,11 @@ public final class NotificationRoutes {
         /// Checks which namespaces have changed. Namespaces that the client may not read are
         /// skipped. The request only fails if the client may read none of them.
         private State read(ConfigReader reader) {
+            String application =
+                    Namespaces.application(access, reader, interests.getFirst().id());
             var readable = interests.stream()
-                    .map(each -> each.at(ConfigRoutes.target(access, caller, reader, each.id(), each.client())))
+                    .map(each ->
+                            each.at(ConfigRoutes.target(access, caller, reader, application, each.id(), each.client())))
                     .filter(each -> access.mayRead(caller, ConfigPermission.RELEASES, each.id()))
                     .toList();
             if (readable.isEmpty()) {

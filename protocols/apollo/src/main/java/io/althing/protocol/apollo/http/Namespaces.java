@@ -1,6 +1,7 @@
 package io.althing.protocol.apollo.http;
 
 import com.ctrip.framework.apollo.core.enums.ConfigFileFormat;
+import io.althing.feature.config.service.ConfigAccess;
 import io.althing.feature.config.state.ConfigReader;
 import io.althing.feature.config.state.EffectiveConfig;
 import io.althing.feature.config.state.PropertiesText;
@@ -50,11 +51,11 @@ public record Namespaces(String organisation, String environment) {
     /// Returns the id with its names spelled as they are stored, because Apollo ignores case. A
     /// name that is not stored yet is left unchanged.
     ///
+    /// @param application the result of [#application] for the id
     /// @param zone the cluster to fall back to if the client's own cluster has no such file; empty
     ///     if there is none
-    public static NamespaceId stored(ConfigReader reader, NamespaceId id, String zone) {
+    public static NamespaceId stored(ConfigReader reader, String application, NamespaceId id, String zone) {
         var spelling = reader.spelling();
-        String application = application(reader, id.organisation(), id.application());
         String name = Stream.of(id.cluster(), zone, NamespaceId.DEFAULT)
                 .flatMap(each -> spelling.of(List.of(id.organisation(), application, id.environment()), each).stream())
                 .flatMap(each ->
@@ -68,9 +69,12 @@ public record Namespaces(String organisation, String environment) {
         return named.inCluster(cluster(reader, named, id.cluster()));
     }
 
-    /// Returns the name of an application, spelled as it is stored.
-    public static String application(ConfigReader reader, String organisation, String name) {
-        return reader.spelling().of(List.of(organisation), name).orElse(name);
+    /// Returns the name of a namespace's application, spelled as it is stored. A team can store any
+    /// application in its own environments, so only the environments with the same owner count.
+    public static String application(ConfigAccess access, ConfigReader reader, NamespaceId id) {
+        return reader.spelling()
+                .ofApplication(id, environment -> access.haveSameOwner(environment, id.environment()))
+                .orElse(id.application());
     }
 
     /// Returns the stored spelling of a cluster name. It looks first in the namespace's

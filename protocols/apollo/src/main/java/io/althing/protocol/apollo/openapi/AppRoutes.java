@@ -10,7 +10,6 @@ import io.althing.protocol.apollo.client.AccessKeys;
 import io.althing.protocol.apollo.http.ApolloRequest;
 import io.althing.protocol.apollo.http.ApolloResponse;
 import io.althing.protocol.apollo.http.ApolloRoute;
-import io.althing.protocol.apollo.http.Namespaces;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
 import java.util.ArrayList;
@@ -102,10 +101,12 @@ record AppRoutes(OpenApi api, DraftEditor drafts) {
     private CompletableFuture<List<NamespaceId>> namespaces(Caller caller, @Nullable String application) {
         String organisation = api.namespaces().organisation();
         return api.access().list(caller, reader -> {
-            var names = application == null
-                    ? List.of(organisation)
-                    : List.of(organisation, Namespaces.application(reader, organisation, application));
-            return reader.namespaces(names).stream()
+            Stream<List<String>> paths = application == null
+                    ? Stream.of(List.of(organisation))
+                    : reader.spelling()
+                            .allOfApplication(organisation, application)
+                            .map(spelling -> List.of(organisation, spelling));
+            return paths.flatMap(names -> reader.namespaces(names).stream())
                     .filter(id -> !BranchRoutes.isBranch(id.cluster())
                             && api.access().mayRead(caller, ConfigPermission.RELEASES, id))
                     .toList();

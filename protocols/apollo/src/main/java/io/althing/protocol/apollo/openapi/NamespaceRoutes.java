@@ -40,11 +40,7 @@ record NamespaceRoutes(OpenApi api) {
         return List.of(
                 api.route("GET", "/envs/{}/apps/{}/clusters/{}/namespaces", this::list),
                 api.ofNamespace("GET", "", this::get),
-                api.ofNamespace(
-                        "GET",
-                        "/lock",
-                        call -> CompletableFuture.completedFuture(
-                                ApolloResponse.json(new Lock(call.id().name(), false)))),
+                api.ofNamespace("GET", "/lock", this::lock),
                 api.route("POST", "/apps/{}/appnamespaces", this::create));
     }
 
@@ -52,7 +48,7 @@ record NamespaceRoutes(OpenApi api) {
         var given = api.namespaces()
                 .id(request.part(0), request.part(1), request.part(2), ConfigConsts.NAMESPACE_APPLICATION);
         return api.access().list(caller, reader -> {
-            var stored = Namespaces.stored(reader, given, "");
+            var stored = api.stored(reader, given);
             var names = List.of(stored.organisation(), stored.application(), stored.environment(), stored.cluster());
             var all = new ArrayList<NamespaceJson>();
             for (NamespaceId id : reader.namespaces(names)) {
@@ -74,6 +70,12 @@ record NamespaceRoutes(OpenApi api) {
             }
             return ApolloResponse.json(NamespaceJson.of(call.id(), edited.file(), reader.settings(call.id())));
         });
+    }
+
+    /// The response has the stored spelling of the name, so it needs a permission too.
+    private CompletableFuture<ApolloResponse> lock(Call call) {
+        var lock = new Lock(call.id().name(), false);
+        return api.access().query(call.caller(), ConfigPermission.DRAFT, call.id(), _ -> ApolloResponse.json(lock));
     }
 
     /// Creates a namespace. This route has no placeholder for the environment, so the environment

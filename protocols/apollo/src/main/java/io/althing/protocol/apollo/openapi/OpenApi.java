@@ -1,6 +1,7 @@
 package io.althing.protocol.apollo.openapi;
 
 import io.althing.feature.config.service.ConfigAccess;
+import io.althing.feature.config.state.ConfigReader;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.node.Member;
 import io.althing.platform.ProtocolContext;
@@ -79,6 +80,10 @@ public record OpenApi(
 
     /// Returns the id with its names spelled as they are stored, whatever case the script used.
     CompletableFuture<NamespaceId> stored(Caller caller, NamespaceId id) {
-        return access.list(caller, reader -> Namespaces.stored(reader, id, ""));
+        return access.list(caller, reader -> stored(reader, id));
+    }
+
+    NamespaceId stored(ConfigReader reader, NamespaceId id) {
+        return Namespaces.stored(reader, Namespaces.application(access, reader, id), id, "");
     }
 }
