@@ -302,19 +302,24 @@ public final class JsonGateway implements AutoCloseable {
         }
 
         @Override
-        public synchronized void onMessage(byte[] message) {
+        public void onMessage(byte[] message) {
+            // As in `resume`, the request runs the service, and so is made outside the lock.
+            if (write(message)) {
+                call.request(1);
+            }
+        }
+
+        /// Writes a response to the sink, and returns whether to request the next one now.
+        private synchronized boolean write(byte[] message) {
             hasResponse = true;
             if (!route.isStream()) {
                 respond(message);
-                // Request one more message, because gRPC reports the end of the call only if more are requested.
-                call.request(1);
-                return;
+                // gRPC reports the end of the call only if more messages are requested.
+                return true;
             }
             sink.line("{\"result\":" + json(message) + "}\n");
             isPaused = !sink.isReady();
-            if (!isPaused) {
-                call.request(1);
-            }
+            return !isPaused;
         }
 
         private void respond(byte[] message) {

@@ -13,6 +13,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Lets an interceptor decide later, on any thread, whether to [#start] or [#refuse] a call. Until
 /// then it buffers the call's events, such as incoming messages.
+///
+/// The handler gets one event at a time, in order, and never while this object's lock is held. A
+/// service may hold a lock of its own while it responds, and behind the JSON gateway a response
+/// causes an event on the same thread. So calling the service under this lock could deadlock.
 public final class DeferredCall<Q, A> extends ServerCall.Listener<Q> {
     private final ServerCall<Q, A> call;
     private final Metadata headers;
@@ -47,18 +51,41 @@ public final class DeferredCall<Q, A> extends ServerCall.Listener<Q> {
         begin(new ServerCall.Listener<>() {});
     }
 
-    private synchronized void begin(ServerCall.Listener<Q> started) {
-        handler = started;
-        scope.enter(() -> events.forEach(event -> event.accept(started)));
-        events.clear();
+    /// Passes the buffered events on, including those that arrive meanwhile. The handler gets later
+    /// events directly, even if one of these has thrown.
+    private void begin(ServerCall.Listener<Q> started) {
+        try {
+            for (var due = takeOrHandOver(started); !due.isEmpty(); due = takeOrHandOver(started)) {
+                var batch = due;
+                scope.enter(() -> batch.forEach(event -> event.accept(started)));
+            }
+        } finally {
+            synchronized (this) {
+                handler = started;
+            }
+        }
     }
 
-    private synchronized void pass(Consumer<ServerCall.Listener<Q>> event) {
-        if (handler == null) {
-            events.add(event);
-        } else {
-            event.accept(handler);
+    /// Takes the buffered events. If there are none, ends the buffering in the same step.
+    private synchronized List<Consumer<ServerCall.Listener<Q>>> takeOrHandOver(ServerCall.Listener<Q> started) {
+        var taken = List.copyOf(events);
+        events.clear();
+        if (taken.isEmpty()) {
+            handler = started;
         }
+        return taken;
+    }
+
+    private void pass(Consumer<ServerCall.Listener<Q>> event) {
+        ServerCall.Listener<Q> target;
+        synchronized (this) {
+            target = handler;
+            if (target == null) {
+                events.add(event);
+                return;
+            }
+        }
+        event.accept(target);
     }
 
     @Override

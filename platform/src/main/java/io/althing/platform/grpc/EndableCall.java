@@ -32,11 +32,16 @@ public class EndableCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     }
 
     @Override
-    public synchronized void close(Status status, Metadata trailers) {
-        if (!isClosed) {
+    public void close(Status status, Metadata trailers) {
+        synchronized (this) {
+            if (isClosed) {
+                return;
+            }
             isClosed = true;
-            super.close(status, trailers);
         }
+        // Behind the JSON gateway, this tells the handler on the same thread. That may wait for a lock of the
+        // handler, whose holder is about to send. So it must happen outside this call's lock.
+        super.close(status, trailers);
     }
 
     /// Wraps a listener so that `release` runs when the call ends, whether it completes or is
