@@ -27,7 +27,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.AnnotatedElementContext;
+import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.io.TempDirFactory;
 
 class CtlSnapshotTest {
     private static final String CLUSTER = "m0=http://127.0.0.1:7100,m1=http://127.0.0.1:7101,m2=http://127.0.0.1:7102";
@@ -264,6 +267,34 @@ class CtlSnapshotTest {
         Files.createDirectory(root.resolve("m2.restoring"));
         assertThatThrownBy(() -> restore("m2")).hasMessageContaining("another restore is running, or one was");
         assertThat(root.resolve("m2.restoring")).exists();
+    }
+
+    /// A rename cannot cross file systems. A link stands for a mount point here, which only root can create.
+    @Test
+    void aDirectoryOnAnotherFileSystemIsFilledAndReplaced(@TempDir(factory = InMemory.class) Path disk)
+            throws IOException {
+        Files.createDirectory(disk.resolve("lost+found"));
+        Files.createSymbolicLink(root.resolve("m0"), disk);
+        assertThat(restore("m0")).contains("restored member m0");
+        assertThatThrownBy(() -> restore("m0")).hasMessageContaining("is not empty");
+        assertThat(restore("m0", "--replace", "--yes")).contains("restored member m0");
+        try (Stream<Path> files = Files.list(disk)) {
+            assertThat(files.map(each -> each.getFileName().toString()))
+                    .contains("identity", "journal", "store", "quarantine-1")
+                    .noneMatch(name -> name.startsWith("."));
+        }
+        assertThat(disk.resolve("quarantine-1/store")).exists();
+    }
+
+    /// Creates a folder in Linux' shared memory, or an ordinary one on a system without that.
+    static final class InMemory implements TempDirFactory {
+        @Override
+        public Path createTempDirectory(AnnotatedElementContext element, ExtensionContext context) throws IOException {
+            Path memory = Path.of("/dev/shm");
+            return Files.isWritable(memory)
+                    ? Files.createTempDirectory(memory, "restore")
+                    : Files.createTempDirectory("restore");
+        }
     }
 
     @Test

@@ -20,6 +20,7 @@ import io.althing.protocol.etcd.snapshot.SnapshotReader;
 import io.althing.server.config.SettingsFile;
 import io.althing.server.config.UsageException;
 import io.althing.server.history.DirectoryHistory;
+import io.althing.server.history.RestoreTarget;
 import io.althing.store.Store;
 import io.althing.store.cluster.AppliedPosition;
 import io.althing.store.engine.DurableFiles;
@@ -33,13 +34,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
 /// The command `snapshot restore`. It creates a member's data directory from a snapshot file, or
-/// from a backup at a point in time. The files are written to a temporary directory next to the
-/// target, which is renamed when it is complete.
+/// from a backup at a point in time. The files are written to a temporary directory, and are
+/// moved when they are complete: see [RestoreTarget].
 public final class SnapshotRestoreCommand {
     /// The flags that this command shares with `serve`. The restored member must be started with
     /// the same values.
@@ -131,9 +131,9 @@ public final class SnapshotRestoreCommand {
         SnapshotReader.RestoreOptions restoreOptions = changes(flagValues);
         boolean isFromBackup = flagValues.flags().containsKey("from");
         Path file = isFromBackup ? null : file(flagValues);
-        Path target = target(flagValues);
-        Path staging = target.resolveSibling(target.getFileName() + ".restoring");
-        Path replaying = target.resolveSibling(target.getFileName() + ".replaying");
+        RestoreTarget target = target(flagValues);
+        Path staging = target.staging();
+        Path replaying = target.replaying();
         MemberOptions options = serveFlagParser.member(serveFlags(flagValues, staging));
         boolean isStore = file != null && DirectoryHistory.hasStore(file);
         boolean isEncrypted = file != null && !isStore && EncryptedSnapshot.isEncrypted(file);
@@ -155,12 +155,12 @@ public final class SnapshotRestoreCommand {
                 applied = restore(options, SnapshotReader.content(source.file(), restoreOptions, share(progressLine)));
             }
             String masterKeys = masterKeys(staging, flagValues);
-            if (isOccupied(target)) {
-                replace(target, staging, flagValues);
+            if (target.isOccupied()) {
+                replace(target.directory(), staging, flagValues);
             } else {
-                DurableFiles.move(staging, target);
+                target.fill();
             }
-            return new Restored(source, summary(options, target, applied, source) + masterKeys);
+            return new Restored(source, summary(options, target.directory(), applied, source) + masterKeys);
         } finally {
             DurableFiles.delete(staging);
             if (isFromBackup || isStore || isEncrypted) {
@@ -188,7 +188,7 @@ public final class SnapshotRestoreCommand {
                     commonOptions,
                     target.toString(),
                     staging.toString(),
-                    Map.of("work-dir", String.valueOf(target.getParent())));
+                    Map.of("work-dir", String.valueOf(staging.getParent())));
             commonOptions.confirm(
                     "give up the data in " + target + ", and keep it in a quarantine directory there",
                     flagValues.is("yes"));
@@ -302,9 +302,8 @@ public final class SnapshotRestoreCommand {
         }
     }
 
-    /// Returns the absolute path of the data directory to create. Fails if it has content that may
-    /// not be replaced.
-    private Path target(FlagValues flagValues) throws IOException, MemberStartException {
+    /// Returns the data directory to create. Fails if it has content that may not be replaced.
+    private RestoreTarget target(FlagValues flagValues) throws IOException, MemberStartException {
         String directory = flagValues.value("data-dir", "");
         Path target = directory.isEmpty()
                 ? serveFlagParser
@@ -317,19 +316,11 @@ public final class SnapshotRestoreCommand {
         if (target.getFileName() == null) {
             throw CommandFailure.misused("--data-dir cannot be " + target);
         }
-        if (isOccupied(target)) {
+        var checked = RestoreTarget.of(target);
+        if (checked.isOccupied()) {
             checkReplaceable(target, flagValues);
         }
-        return target;
-    }
-
-    private static boolean isOccupied(Path target) throws IOException {
-        if (!Files.isDirectory(target)) {
-            return Files.exists(target);
-        }
-        try (Stream<Path> content = Files.list(target)) {
-            return content.findAny().isPresent();
-        }
+        return checked;
     }
 
     private static void checkReplaceable(Path target, FlagValues flagValues) throws IOException, MemberStartException {
