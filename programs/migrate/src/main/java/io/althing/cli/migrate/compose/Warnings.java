@@ -88,6 +88,9 @@ final class Warnings {
             lines.add(name + ": Althing does not read " + file.folder().relativize(path)
                     + ". Compare the settings that you changed there with the new service's command.");
         }
+        service.setting("notify-keyspace-events")
+                .ifPresent(flags -> lines.add(name + ": keyspace notifications are off at first. Run `redis-cli CONFIG"
+                        + " SET notify-keyspace-events " + flags + "` once, and Althing stores that setting."));
         if (!selection.networkMode().equals("host")) {
             addForAddresses(service);
         }

@@ -198,11 +198,22 @@ public final class ConsulMigration extends MigrateCommand {
                 .filter(each -> !text(JsonServer.field(each, "Service"), "Kind").isEmpty())
                 .map(ConsulMigration::instanceOf)
                 .collect(Collectors.toSet());
+        Set<List<String>> refused = data.registrations().stream()
+                .filter(each -> each.get("Service") instanceof ObjectNode && !ConsulParts.hasValidNames(each))
+                .map(ConsulMigration::instanceOf)
+                .collect(Collectors.toSet());
         List<ObjectNode> moved = new ArrayList<>();
         for (ObjectNode each : data.registrations()) {
             String node = text(each, "Node");
             ObjectNode service = each.get("Service") instanceof ObjectNode given ? given : JsonTrees.object();
-            if (!ofAgents.contains(node) && text(each, "PeerName").isEmpty() && !ofMesh.contains(instanceOf(each))) {
+            boolean isExternal =
+                    !ofAgents.contains(node) && text(each, "PeerName").isEmpty() && !ofMesh.contains(instanceOf(each));
+            if (isExternal && (!ConsulParts.hasValidNames(each) || refused.contains(instanceOf(each)))) {
+                inventory.omit(
+                        "nodes, services and checks with names that the cluster refuses",
+                        ConsulParts.nameOf(each),
+                        "a name or ID may have 255 characters and no control characters: rename them first");
+            } else if (isExternal) {
                 moved.add(ConsulParts.registration(each));
                 if (each.get("Check") instanceof ObjectNode check
                         && check.get("Definition") instanceof ObjectNode definition

@@ -3,7 +3,9 @@ package io.althing.cli.migrate.consul;
 import static io.althing.cli.migrate.JsonServer.text;
 import static io.althing.cli.migrate.consul.ConsulData.pick;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.cli.migrate.JsonServer;
 import io.althing.cli.migrate.engine.Part;
 import io.althing.cli.migrate.engine.Part.Match;
 import io.althing.cli.migrate.engine.Waits;
@@ -12,12 +14,15 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The parts of a Consul migration for keys, prepared queries and the catalog. [#key], [#query] and
 /// [#registration] reduce an item to the fields that must be equal in the source and the cluster.
 final class ConsulParts {
     /// The cluster limits the size of a check, so a longer output is cut. Consul's agents keep only 4 KiB.
     private static final int OUTPUT_LENGTH_MAX = 8_192;
+
+    private static final int NAME_LENGTH_MAX = 255;
 
     private ConsulParts() {}
 
@@ -119,7 +124,20 @@ final class ConsulParts {
         return copy;
     }
 
-    private static String nameOf(ObjectNode item) {
+    /// Returns whether the cluster accepts the names of a registration. Consul itself has no limits for them.
+    static boolean hasValidNames(ObjectNode registration) {
+        JsonNode service = JsonServer.field(registration, "Service");
+        return Stream.of(
+                        text(registration, "Node"),
+                        text(registration, "Address"),
+                        text(service, "Service"),
+                        text(service, "ID"),
+                        text(JsonServer.field(registration, "Check"), "CheckID"))
+                .allMatch(
+                        name -> name.length() <= NAME_LENGTH_MAX && name.chars().noneMatch(Character::isISOControl));
+    }
+
+    static String nameOf(ObjectNode item) {
         return text(item, "Node")
                 + (item.get("Service") instanceof ObjectNode service ? " service " + text(service, "ID") : "")
                 + (item.get("Check") instanceof ObjectNode check ? " check " + text(check, "CheckID") : "");

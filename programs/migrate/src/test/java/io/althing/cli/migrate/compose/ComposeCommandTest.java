@@ -243,6 +243,15 @@ class ComposeCommandTest {
     }
 
     @Test
+    void keyspaceNotificationsOfRedisAreNotDroppedInSilence() throws IOException {
+        convert("""
+                services:
+                  cache: {image: "redis:7", command: redis-server --notify-keyspace-events Ex}
+                """, "--redis");
+        assertThat(output.replaceAll("\\s+", " ")).contains("`redis-cli CONFIG SET notify-keyspace-events Ex`");
+    }
+
+    @Test
     void onTheHostsNetworkOnlyTheOldPortsAreOpenedAndTheFixedAddressStays() throws IOException {
         write("broker.conf", "#brokerIP1=10.9.9.9\nbrokerIP1 = 192.168.7.7\nautoCreateTopicEnable=false\n");
         convert("""

@@ -82,6 +82,30 @@ class ConsulMigrationDifferentialTest {
                 this::followKeys);
     }
 
+    @Test
+    @Tag("thorough")
+    void namesBeyondTheClustersLimitsAreReportedAndLeftOut() throws IOException {
+        try (var consul = SecuredServer.consul(folder);
+                var member = memberWithoutAcls();
+                var ctl = new MigrateCtl(member.cluster(), MANAGEMENT)) {
+            for (int length : List.of(255, 256)) {
+                consul.ok(
+                        MANAGEMENT,
+                        ("PUT catalog/register {'Node':'db','Address':'10.0.0.1','Service':{'ID':'s%d','Service':'%s'},"
+                                        + "'Check':{'CheckID':'c%1$d','Name':'up','ServiceID':'s%1$d'}}")
+                                .formatted(length, "s".repeat(length)));
+            }
+            String command = "from consul --without-acls --from 127.0.0.1:%d --to 127.0.0.1:%d"
+                    .formatted(consul.http(), member.http());
+            for (String flags : List.of(" --dry-run", "")) {
+                assertThat(ctl.run(3, command + flags)).contains("names that the cluster refuses (2: db service s256");
+            }
+            assertThat(list(member, "health/node/db"))
+                    .extracting(check -> text(check, "ServiceID"))
+                    .containsExactly("s255");
+        }
+    }
+
     /// The value does not fit into a transaction of Consul, which releases all other stand-ins.
     @Test
     @Tag("thorough")
