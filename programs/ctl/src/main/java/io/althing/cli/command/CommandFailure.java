@@ -97,7 +97,7 @@ public final class CommandFailure extends RuntimeException {
                                 : ", check the members' logs and the firewall, or allow more time with --timeout");
             case AuthenticationException _ -> "log in with --user NAME, or with `ctl login`";
             case AccessDeniedException _ -> "log in with --user NAME as a user with this permission";
-            case CompactedException _ -> "omit --rev, or use a later revision";
+            case CompactedException _ -> "use a later revision, or omit --rev to read the current one";
             case OverloadedException _ -> "try again later, or request less with --limit";
             // Add advice only for the storage quota. The errors for user and topic quotas already contain advice.
             case QuotaExceededException _ ->

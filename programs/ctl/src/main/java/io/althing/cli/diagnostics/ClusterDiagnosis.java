@@ -310,7 +310,13 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
     private List<Finding> backupSettings() {
         String name = "althing_backup_encrypted";
         String unencrypted = names(metrics -> metrics.has(name) && metrics.sum(name) == 0);
-        String without = names(metrics -> !metrics.all().isEmpty() && !metrics.has(name));
+        // A member without a status, such as one that has withdrawn, shows only a few of its metrics.
+        String without = members.stream()
+                .filter(member -> member.status().isPresent())
+                .filter(member ->
+                        !member.metrics().all().isEmpty() && !member.metrics().has(name))
+                .map(MemberReport::name)
+                .collect(Collectors.joining(", "));
         List<Finding> all = new ArrayList<>();
         if (!unencrypted.isEmpty()) {
             all.add(BACKUP_SETTINGS.warning(

@@ -555,6 +555,11 @@ class ClusterDiagnosisTest {
         assertOnly(
                 Finding.Grade.WARNING, "backup-settings", "no master key at m2", findings(encrypting, keyless, third));
         assertOnly(Finding.Grade.WARNING, "backup-settings", "the leader: m2", findings(encrypting, report(2), third));
+
+        MetricsSample full = MetricsSample.read("althing_disk_state{state=\"full\"} 1");
+        var withdrawn = new MemberReport("m2", "-", Optional.empty(), "closed", full, false, 0, 0);
+        assertThat(findings(encrypting, withdrawn, third))
+                .noneMatch(each -> each.check().equals("backup-settings"));
     }
 
     @Test
