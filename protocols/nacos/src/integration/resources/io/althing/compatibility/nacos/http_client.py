@@ -7,6 +7,8 @@ import time
 
 import nacos
 
+# The client's child processes must inherit its state. Since Python 3.14, that is no longer the default.
+multiprocessing.set_start_method("fork")
 address, user, password, name = sys.argv[1:5]
 nacos.client.DEFAULTS["TIMEOUT"] = 60
 client = nacos.NacosClient(address, namespace="shop", username=user, password=password, logDir=os.getcwd())

@@ -21,7 +21,7 @@ record ClientPrograms(Path folder, List<String> sentinels) {
     private static final String GO_MODULE = """
             module locks
 
-            go 1.25
+            go 1.27
 
             require (
                 github.com/go-redsync/redsync/v4 v4.18.1
@@ -37,18 +37,15 @@ record ClientPrograms(Path folder, List<String> sentinels) {
         return start(ForeignPrograms.nodeWith("redlock").toString(), copy("redlock_locks.js"));
     }
 
-    /// Builds from the module cache only.
     Callable<?> redsync() throws IOException {
         assumeTrue(Integer.getInteger("althing.effort", 1) > 1, "Go builds slowly: give -Dalthing.effort=2");
         Files.writeString(folder.resolve("go.mod"), GO_MODULE);
-        ChildProgram.Result build = ChildProgram.of(
-                        ForeignPrograms.find("go"), "build", "-o", "locks", copy("redsync_locks.go"))
+        ChildProgram.of(ForeignPrograms.find("go"), "build", "-o", "locks", copy("redsync_locks.go"))
                 .in(folder)
-                .environment(Map.of("GOFLAGS", "-mod=mod", "GONOSUMDB", "*", "GOPROXY", "off"))
+                .environment(Map.of("GOFLAGS", "-mod=mod", "GONOSUMDB", "*"))
                 .limit(Duration.ofMinutes(5))
-                .run();
-        assumeTrue(!build.output().contains("GOPROXY=off"), "Go's module cache lacks redsync: " + build.output());
-        build.orThrow();
+                .run()
+                .orThrow();
         return start(folder.resolve("locks").toString());
     }
 
