@@ -6,8 +6,9 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.ArrayDeque;
+import java.util.Objects;
+import java.util.Queue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +24,7 @@ public final class DeferredCall<Q, A> extends ServerCall.Listener<Q> {
     private final ServerCallHandler<Q, A> next;
     private final Context context = Context.current();
     private final WorkScope scope = WorkScope.inherit("delayed gRPC call");
-    private final List<Consumer<ServerCall.Listener<Q>>> events = new ArrayList<>();
+    private final Queue<Consumer<ServerCall.Listener<Q>>> events = new ArrayDeque<>();
     private ServerCall.@Nullable Listener<Q> handler;
 
     public DeferredCall(ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
@@ -51,29 +52,28 @@ public final class DeferredCall<Q, A> extends ServerCall.Listener<Q> {
         begin(new ServerCall.Listener<>() {});
     }
 
-    /// Passes the buffered events on, including those that arrive meanwhile. The handler gets later
-    /// events directly, even if one of these has thrown.
+    /// Passes the buffered events on, including those that arrive meanwhile. If one of them throws,
+    /// the others are still passed on, because the handler must learn of the call's end.
     private void begin(ServerCall.Listener<Q> started) {
-        try {
-            for (var due = takeOrHandOver(started); !due.isEmpty(); due = takeOrHandOver(started)) {
-                var batch = due;
-                scope.enter(() -> batch.forEach(event -> event.accept(started)));
+        RuntimeException failure = null;
+        while (takeOrHandOver(started) instanceof Consumer<ServerCall.Listener<Q>> event) {
+            try {
+                scope.enter(() -> event.accept(started));
+            } catch (RuntimeException e) {
+                failure = Objects.requireNonNullElse(failure, e);
             }
-        } finally {
-            synchronized (this) {
-                handler = started;
-            }
+        }
+        if (failure != null) {
+            throw failure;
         }
     }
 
-    /// Takes the buffered events. If there are none, ends the buffering in the same step.
-    private synchronized List<Consumer<ServerCall.Listener<Q>>> takeOrHandOver(ServerCall.Listener<Q> started) {
-        var taken = List.copyOf(events);
-        events.clear();
-        if (taken.isEmpty()) {
+    /// Takes the next buffered event. If there is none, ends the buffering in the same step.
+    private synchronized @Nullable Consumer<ServerCall.Listener<Q>> takeOrHandOver(ServerCall.Listener<Q> started) {
+        if (events.isEmpty()) {
             handler = started;
         }
-        return taken;
+        return events.poll();
     }
 
     private void pass(Consumer<ServerCall.Listener<Q>> event) {

@@ -1,6 +1,7 @@
 package io.althing.platform.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -30,9 +31,20 @@ class DeferredCallTest {
         assertThat(events).containsExactly("message", "half close", "ready", "complete");
     }
 
+    @Test
+    void theEndOfACallArrivesAfterAnEventHasThrown() {
+        deferred.onMessage("throw");
+        deferred.onComplete();
+        assertThatThrownBy(deferred::start).isInstanceOf(IllegalStateException.class);
+        assertThat(events).containsExactly("complete");
+    }
+
     private final class Handler extends ServerCall.Listener<String> {
         @Override
         public void onMessage(String message) {
+            if (message.equals("throw")) {
+                throw new IllegalStateException("a defect of the service");
+            }
             var passed = CompletableFuture.runAsync(deferred::onReady, Thread.ofVirtual()::start);
             assertThat(passed).succeedsWithin(WAIT);
             events.add("message");
