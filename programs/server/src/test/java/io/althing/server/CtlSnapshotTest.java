@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -275,7 +276,10 @@ class CtlSnapshotTest {
             throws IOException {
         Files.createDirectory(disk.resolve("lost+found"));
         Files.createSymbolicLink(root.resolve("m0"), disk);
+        Files.setPosixFilePermissions(disk, PosixFilePermissions.fromString("rwxr-xr-x"));
         assertThat(restore("m0")).contains("restored member m0");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(disk)))
+                .isEqualTo("rwx------");
         assertThatThrownBy(() -> restore("m0")).hasMessageContaining("is not empty");
         assertThat(restore("m0", "--replace", "--yes")).contains("restored member m0");
         try (Stream<Path> files = Files.list(disk)) {

@@ -5,6 +5,7 @@ import io.althing.node.MemberStartException;
 import io.althing.node.recovery.Quarantine;
 import io.althing.store.engine.DurableFiles;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
@@ -12,8 +13,8 @@ import java.util.stream.Stream;
 
 /// The data directory that a restore creates, and the folders in which the restore works.
 ///
-/// These folders must be on the directory's file system, because the result is moved by renaming.
-/// So they are beside the directory, or inside it if it is a mount point or a symbolic link.
+/// The result is moved by renaming, which cannot cross a mount point. An existing directory may be
+/// one, so the folders are inside it. Otherwise they are beside it.
 ///
 /// @param directory an absolute path other than the root
 public record RestoreTarget(Path directory, boolean worksInside) {
@@ -21,12 +22,8 @@ public record RestoreTarget(Path directory, boolean worksInside) {
     private static final String REPLAYING = ".replaying";
     private static final Set<String> NO_DATA = Set.of(STAGING, REPLAYING, "lost+found");
 
-    public static RestoreTarget of(Path directory) throws IOException {
-        return new RestoreTarget(
-                directory,
-                Files.isDirectory(directory)
-                        && (Files.isSymbolicLink(directory)
-                                || !Files.getFileStore(directory).equals(Files.getFileStore(directory.getParent()))));
+    public static RestoreTarget of(Path directory) {
+        return new RestoreTarget(directory, Files.isDirectory(directory));
     }
 
     /// Returns the folder in which the restored data is written.
@@ -56,9 +53,18 @@ public record RestoreTarget(Path directory, boolean worksInside) {
     /// a directory that has only a part of it.
     public void fill() throws IOException, MemberStartException {
         if (worksInside) {
+            makePrivate();
             Quarantine.moveIn(new LocalDisk(), staging(), directory);
         } else {
             DurableFiles.move(staging(), directory);
+        }
+    }
+
+    private void makePrivate() throws IOException {
+        try {
+            Files.setPosixFilePermissions(directory, Files.getPosixFilePermissions(staging()));
+        } catch (FileSystemException _) {
+            // Only the owner may change the mode. A volume of another owner keeps its mode, as it does for `serve`.
         }
     }
 }

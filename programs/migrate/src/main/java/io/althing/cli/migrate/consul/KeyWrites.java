@@ -35,7 +35,7 @@ final class KeyWrites {
     /// A key with a larger value does not fit into a transaction.
     private static final int TRANSACTION_BYTES_MAX = 300 << 10;
 
-    /// Consul accepts a transaction of 512 KiB, with the values in Base64. An unlock needs no room for other
+    /// Consul accepts a transaction of 512 KiB, with the values in Base64. An unlock needs no space for other
     /// operations.
     private static final int UNLOCK_BYTES_MAX = 380 << 10;
 
