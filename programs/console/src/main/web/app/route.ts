@@ -16,10 +16,12 @@ export type Page = (typeof PAGES)[number];
 const hash = signal(location.hash);
 window.addEventListener('hashchange', () => (hash.value = location.hash));
 
-export const page = computed<Page>(() => {
-  const name = hash.value.replace(/^#\/?/, '').split('?')[0];
+function pageOf(fragment: string): Page {
+  const name = fragment.replace(/^#\/?/, '').split('?')[0];
   return PAGES.find((each) => each === name) ?? 'overview';
-});
+}
+
+export const page = computed<Page>(() => pageOf(hash.value));
 
 export const parameters = computed(() => new URLSearchParams(hash.value.split('?')[1] ?? ''));
 
@@ -28,8 +30,12 @@ export function address(to: Page, values: Record<string, string> = {}): string {
   return `#/${to}${query ? `?${query}` : ''}`;
 }
 
-/** Changes the address without adding an entry to the browser's history. */
+/**
+ * Changes the parameters of a page without adding an entry to the browser's history. It does nothing if the user
+ * has left that page, because a late effect or response must not bring them back.
+ */
 export function replace(to: Page, values: Record<string, string>): void {
+  if (pageOf(location.hash) !== to) return;
   history.replaceState(null, '', address(to, values));
   hash.value = location.hash;
 }

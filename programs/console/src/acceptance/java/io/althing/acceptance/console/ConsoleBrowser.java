@@ -105,13 +105,17 @@ final class ConsoleBrowser implements AutoCloseable {
     /// Shows a page anew, so that a test does not wait for its next refresh.
     static void show(Page page, String route) {
         page.evaluate("""
-                async route => {
+                async ([route, limit]) => {
                   for (const each of [route.startsWith('leases') ? 'audit' : 'leases', route]) {
                     location.hash = '#/' + each;
                     const main = 'main.' + each.split('?')[0];
-                    while (!document.querySelector(main)) await new Promise(requestAnimationFrame);
+                    const end = Date.now() + limit;
+                    while (!document.querySelector(main)) {
+                      if (Date.now() > end) throw new Error(`${each} did not open: the address is ${location.hash}`);
+                      await new Promise(requestAnimationFrame);
+                    }
                   }
-                }""", route);
+                }""", List.of(route, TIMEOUT_MILLIS));
     }
 
     /// Opens a page by its link in the navigation, which may be folded away.
