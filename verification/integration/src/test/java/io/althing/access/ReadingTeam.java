@@ -33,6 +33,8 @@ final class ReadingTeam {
                     "(lastRefTime\":|(?:time|since)Millis\":\"|, id: |hostmaster\\S+ )\\d+",
                     // The age in a table of Kubernetes' objects.
                     "(,\")(\\d+[ms])+(?=\")",
+                    // The age of an instance is 0, and so is left out, until the member has sampled its revision.
+                    "(),\"ageMillis\":\"\\d+\"",
                     "(per-second\"),\"used\":\"\\d+\"",
                     // The number of scheduled messages is a total of the cluster.
                     "(),\"scheduledMessages\":[^,}]+",
