@@ -4,6 +4,7 @@ import io.althing.platform.feature.Features;
 import io.althing.store.Store;
 import io.althing.store.command.CommandCodec;
 import io.althing.store.command.CommandResult;
+import io.althing.store.engine.Engine;
 import io.althing.store.engine.MemoryDirectory;
 import io.althing.store.module.EntryTime;
 import io.althing.store.module.StateMachineModules;
@@ -13,11 +14,13 @@ import java.util.List;
 /// Applies encoded commands to a new store. It links with this build and with each release.
 public final class CommandReplay implements ReleasedApplyTest.Replay {
     private final StateMachineModules modules = Features.stateMachines();
+    private Engine engine;
     private Store store;
 
     @Override
     public void begin() {
-        store = Store.open(new MemoryDirectory().open(), modules);
+        engine = new MemoryDirectory().open();
+        store = Store.open(engine, modules);
     }
 
     @Override
@@ -34,6 +37,8 @@ public final class CommandReplay implements ReleasedApplyTest.Replay {
         // A command reads the changes of unpublished entries on another path.
         if (index % 3 == 0) {
             store.publish();
+            // An engine in memory keeps each state that a crash could return to, until it is flushed.
+            engine.flush();
         }
         List<Object> outcomes = results.stream()
                 .<Object>map(result -> switch (result) {
