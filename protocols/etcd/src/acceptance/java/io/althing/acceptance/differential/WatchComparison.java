@@ -184,6 +184,12 @@ final class WatchComparison implements AutoCloseable {
         if (farthestStart <= comparedServers.revision()) {
             String line = "progress at " + comparedServers.revision();
             awaitBoth(line, received -> received.of(-1).contains(line) ? 1 : 0, 1);
+        } else {
+            // Both drop the request, unless a write reaches the future start first. A stream's requests are
+            // handled in order, so the response to a later one shows that the next write may begin.
+            int before = althing.created();
+            send(create(WatchCreateRequest.newBuilder().setKey(MARKER), MARKER_ID + ++markers));
+            awaitBoth("the watcher after a request for progress", WatchTranscript::created, before + 1);
         }
     }
 
