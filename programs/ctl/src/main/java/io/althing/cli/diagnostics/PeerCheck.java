@@ -116,10 +116,7 @@ record PeerCheck(List<MemberReport> members) {
                 .map(MemberStatus::leader)
                 .distinct()
                 .toList();
-        List<String> abstaining = members.stream()
-                .filter(each -> each.metrics().has(ABSTAINING) && each.metrics().sum(ABSTAINING) > 0)
-                .map(MemberReport::name)
-                .toList();
+        List<String> abstaining = abstainingVoters();
         if (!abstaining.isEmpty() && respondingVoters() - abstaining.size() <= voters / 2) {
             return withoutMajority(abstaining, voters);
         }
@@ -176,19 +173,35 @@ record PeerCheck(List<MemberReport> members) {
                 .count();
     }
 
+    /// Returns the names of the responding voters that run on old copies of their data, and so do not vote.
+    private List<String> abstainingVoters() {
+        return members.stream()
+                .filter(each ->
+                        each.status().filter(status -> !status.isLearner()).isPresent())
+                .filter(each -> each.metrics().has(ABSTAINING) && each.metrics().sum(ABSTAINING) > 0)
+                .map(MemberReport::name)
+                .toList();
+    }
+
     /// Reports how many more voters may fail.
     Finding tolerance(int voters) {
-        long responding = respondingVoters();
-        if (responding < voters) {
-            long spare = responding - (voters / 2 + 1);
+        List<String> abstaining = abstainingVoters();
+        long voting = respondingVoters() - abstaining.size();
+        if (voting < voters) {
+            long spare = voting - (voters / 2 + 1);
             String effect = spare < 0
                     ? "that is no majority"
                     : spare == 0
                             ? "the cluster tolerates no further failure"
                             : "the cluster tolerates the failure of only " + spare + " more";
-            return MEMBERS.warning(
-                    "only " + responding + " of " + voters + " voters respond: " + effect,
-                    "bring the other voters back before you stop another member");
+            return abstaining.isEmpty()
+                    ? MEMBERS.warning(
+                            "only " + voting + " of " + voters + " voters respond: " + effect,
+                            "bring the other voters back before you stop another member")
+                    : MEMBERS.warning(
+                            "only " + voting + " of " + voters + " voters can vote, because these run on old copies of"
+                                    + " their data: " + String.join(", ", abstaining) + "; " + effect,
+                            "stop no other member until they have rejoined; see docs/operate/members.md");
         }
         if (voters % 2 == 0) {
             return MEMBERS.warning(

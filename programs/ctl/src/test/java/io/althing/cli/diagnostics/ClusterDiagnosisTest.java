@@ -636,6 +636,18 @@ class ClusterDiagnosisTest {
     }
 
     @Test
+    void theToleratedFailuresDoNotCountAMemberWithOldData() {
+        MemberReport old = report(report(3).status().orElseThrow(), HEALTHY + "althing_raft_abstaining 1\n", 0);
+
+        assertOnly(
+                Finding.Grade.WARNING,
+                "members",
+                "only 2 of 3 voters can vote, because these run on old copies of their data: m3; the cluster tolerates"
+                        + " no further failure",
+                findings(report(1), report(2), old));
+    }
+
+    @Test
     void aLeaderThatDoesNotRespondIsNotConfirmed() {
         assertThat(notOk(findings(silent(1), report(2), report(3))))
                 .contains("UNKNOWN leader cluster", "UNKNOWN backup cluster");
