@@ -197,6 +197,26 @@ class RedisTeamsTest {
     }
 
     @Test
+    void aUserWhoMayNotReadAChannelCountsOnlyTheSubscriptionsOfItsTeamOrItsOwn() throws IOException {
+        String channel = "__keyevent@6__:del";
+        try (var bank = new RespClient(cluster.port("redis"));
+                var root = new RespClient(cluster.port("redis"));
+                var narrow = new RespClient(cluster.port("redis"))) {
+            bank.call("AUTH", Client.BANK.user, Client.PASSWORD);
+            root.call("AUTH", Client.VICTIM.user, Client.PASSWORD);
+            narrow.call("AUTH", Client.WITHOUT_RIGHTS.user, Client.PASSWORD);
+            for (RespClient each : List.of(bank, root, narrow)) {
+                assertThat(each.run("SUBSCRIBE " + channel)).contains("subscribe");
+            }
+
+            assertThat(send(Client.BANK, "PUBSUB NUMSUB " + channel)).endsWith(":1]");
+            assertThat(send(Client.WITHOUT_RIGHTS, "PUBSUB NUMSUB " + channel)).endsWith(":1]");
+            assertThat(send(Client.SHOP_WRITER, "PUBSUB NUMSUB " + channel)).endsWith(":0]");
+            assertThat(send(Client.VICTIM, "PUBSUB NUMSUB " + channel)).endsWith(":3]");
+        }
+    }
+
+    @Test
     void optionsThatNameKeysAndTheStatisticsRevealNothingOfAnotherTeam() throws IOException {
         send(Client.BANK, "SET bank:1 secret");
         for (String options : List.of("GET bank:*", "BY bank:*", "STORE bank:sorted")) {

@@ -250,6 +250,15 @@ public final class ChannelHub implements ChangeFeed.Listener, AutoCloseable {
         return subscribersOf(new Interest(false, channel), FairShares.NO_OWNER);
     }
 
+    /// Returns the part of [#subscribersOf(Bytes)] whose receivers have this [Receiver#user]. It
+    /// takes time in proportion to the channel's subscribers.
+    public long ownSubscribersOf(Bytes channel, String user) {
+        return visibleTo(user)
+                .flatMap(team -> team.channels.getOrDefault(channel, Set.of()).stream())
+                .filter(receiver -> receiver.user().equals(user))
+                .count();
+    }
+
     /// Returns the number of subscriptions on this member that match the channel, including
     /// patterns. It runs on an event loop and limits its work, so the count can be too low if there
     /// are very many patterns.

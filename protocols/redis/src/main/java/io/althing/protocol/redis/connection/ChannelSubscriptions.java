@@ -244,11 +244,21 @@ final class ChannelSubscriptions implements ChannelHub.Receiver {
     RedisReply describe(RedisWords words) {
         return switch (words.option(1)) {
             case "numpat" -> integer(hub.patternCount(user()));
-            case "numsub" ->
-                array(words.from(2).stream()
-                        .flatMap(name -> Stream.of(bulk(name), integer(mayRead(name) ? hub.subscribersOf(name) : 0))));
+            case "numsub" -> {
+                // A request can repeat a name very often, so each channel is counted once.
+                var counts = new HashMap<Bytes, Long>();
+                yield array(words.from(2).stream()
+                        .flatMap(name ->
+                                Stream.of(bulk(name), integer(counts.computeIfAbsent(name, this::subscribersOf)))));
+            }
             default -> throw words.unknownSubcommand("NUMSUB and NUMPAT");
         };
+    }
+
+    /// Returns the number of a channel's subscribers that the user may know of. Some channels need no permission for a
+    /// subscription, such as those of notifications. The subscribers of others would reveal which keys they use.
+    private long subscribersOf(Bytes channel) {
+        return mayRead(channel) ? hub.subscribersOf(channel) : hub.ownSubscribersOf(channel, user());
     }
 
     @Override
