@@ -437,11 +437,17 @@ final class ClassicSteps {
             update.setConsumerGroup(session.name);
             update.setTopic(queue.getTopic());
             update.setQueueId(queue.getQueueId());
-            update.setCommitOffset(Math.max(0, session.consumer.maxOffset(queue) - behind));
+            long end = session.consumer.maxOffset(queue);
+            update.setCommitOffset(Math.max(0, end - behind));
             long before = session.api.queryConsumerOffset(session.broker, query, TIMEOUT_MILLIS);
             session.api.updateConsumerOffset(session.broker, update, TIMEOUT_MILLIS);
-            return Map.of(
-                    "before", before, "after", session.api.queryConsumerOffset(session.broker, query, TIMEOUT_MILLIS));
+            long after = session.api.queryConsumerOffset(session.broker, query, TIMEOUT_MILLIS);
+            if (behind < 0) {
+                // Only RocketMQ stores an offset beyond the end. The later steps must begin with the same offset.
+                update.setCommitOffset(end);
+                session.api.updateConsumerOffset(session.broker, update, TIMEOUT_MILLIS);
+            }
+            return Map.of("before", before, "pastEnd", after - end);
         });
     }
 
