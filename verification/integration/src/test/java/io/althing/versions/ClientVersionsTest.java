@@ -68,7 +68,7 @@ class ClientVersionsTest {
             consul-api.js,      consul@2.0.1
             redis-java.txt,     redis.clients:jedis:2.9.3
             redis-java.txt,     redis.clients:jedis:8.0.2
-            redis-locks.py,     redis==3.5.3
+            redis-locks.py,     redis==3.5.3 standard-distutils==3.11.9
             redis-locks.py,     redis==8.2.1
             redis-locks.go,     github.com/go-redis/redis/v8 v8.11.5
             redis-locks.go,     github.com/redis/go-redis/v9 v9.23.0
