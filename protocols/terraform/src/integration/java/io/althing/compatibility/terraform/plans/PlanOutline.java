@@ -107,9 +107,12 @@ record PlanOutline(String refusal, SortedMap<String, String> actions) {
 
     /// Compares OpenTofu's outline with ours. The texts of two refusals need not be equal.
     List<Difference> differencesTo(PlanOutline ours, String subject) {
-        if (isRefused() != ours.isRefused()) {
-            return List.of(
-                    new Difference(subject, isRefused() ? "their refusal" : "our refusal", refusal, ours.refusal));
+        if (isRefused() && !ours.isRefused()) {
+            // Our actions show whether we would do what OpenTofu refuses to do.
+            return List.of(new Difference(subject, "their refusal", refusal, ours.actions.toString()));
+        }
+        if (!isRefused() && ours.isRefused()) {
+            return List.of(new Difference(subject, "our refusal", refusal, ours.refusal));
         }
         // Shrinking keeps the path of a difference, so the path names the actions and not the address.
         return Difference.between(subject, actions, ours.actions).stream()
