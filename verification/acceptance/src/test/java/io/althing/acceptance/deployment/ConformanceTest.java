@@ -93,13 +93,14 @@ class ConformanceTest {
                 folder, Engine.ALTHING, CHECKOUT.resolve("althing").toString())) {
             sandbox.run(Sandbox.SCRIPTS + "/build-conformance-images images " + PROGRAMS + " " + sources);
             sandbox.run(Sandbox.SCRIPTS + "/start-registry $PWD/images");
+            // A failing test can print its pods' logs a hundred times, which would fill the heap.
             String output = sandbox.command("KUBE_TEST_REPO_LIST=$SANDBOX/registries.yaml " + PROGRAMS
                             + "/ginkgo \"$SELECTION\" --procs=" + processes
                             + " --label-filter=Conformance --seed=1 --timeout=90m --no-color"
                             + " --output-dir=$PWD --json-report=report.json "
                             + PROGRAMS
                             + "/conformance.test -- --kubeconfig=$KUBECONFIG --kubectl-path="
-                            + ForeignPrograms.find("kubectl") + " --dump-logs-on-failure=false")
+                            + ForeignPrograms.find("kubectl") + " --dump-logs-on-failure=false 2>&1 | tail -c 100000")
                     .environment("SELECTION", selection)
                     .limit(Duration.ofMinutes(100))
                     .run()
