@@ -47,7 +47,9 @@ class EmbeddedClusterTest {
     void aRefusedFlagFailsTheStartWithTheMembersReason() {
         assertThatThrownBy(
                         () -> EmbeddedCluster.start(ClusterSettings.defaults().flags("--heartbeat-intervall=5")))
-                .hasMessageContainingAll("member 0 is not running", "--heartbeat-intervall");
+                // The member can exit before or after it was last seen running. Neither case may wait for the timeout.
+                .hasMessageFindingMatch("^(member 0 is not running|the cluster cannot serve, because only 0 of its 1)")
+                .hasMessageContaining("unknown flag --heartbeat-intervall");
     }
 
     @Test
