@@ -43,6 +43,7 @@ class ZooKeeperMigrationDifferentialTest {
     private static final String SUPER_LOGIN = "super:test";
     private static final String SUPER_DIGEST = "super:D/InIHSb7yEEbrWz8b9l71RjZJU=";
     private static final String OWN_NAME = "althing-migration";
+    private static final int SESSION_TIMEOUT_MILLIS = 40_000;
 
     private static final String INTENDED = """
             # The follower keeps its marks in a child of the source's root, and does not copy that child.
@@ -92,7 +93,16 @@ class ZooKeeperMigrationDifferentialTest {
     /// A session of the superuser.
     private record Session(ZooKeeper client) implements AutoCloseable {
         static Session open(String address) throws IOException {
-            var client = new ZooKeeper(address, 40_000, _ -> {});
+            return asSuperuser(new ZooKeeper(address, SESSION_TIMEOUT_MILLIS, _ -> {}));
+        }
+
+        /// Continues this session with a new client.
+        Session resume(String address) throws IOException {
+            return asSuperuser(new ZooKeeper(
+                    address, SESSION_TIMEOUT_MILLIS, _ -> {}, client.getSessionId(), client.getSessionPasswd()));
+        }
+
+        private static Session asSuperuser(ZooKeeper client) {
             client.addAuthInfo("digest", SUPER_LOGIN.getBytes(UTF_8));
             return new Session(client);
         }
@@ -209,23 +219,27 @@ class ZooKeeperMigrationDifferentialTest {
                 TestCluster cluster = startCluster();
                 var ctl = new MigrateCtl(cluster, "")) {
             String address = old.endpoints().getFirst();
-            Map<String, Node> stopped;
-            try (var owner = Session.open(address)) {
+            // The client stops while the server is down, so its session remains. It must not reconnect by itself:
+            // ZooKeeper 3.9 neither serves nor closes a connection that arrives before it has created its database.
+            // The client would wait for that connection until its session has expired.
+            var owner = Session.open(address);
+            try (owner) {
                 ZooKeeperChanges.createTop(owner.client());
                 ZooKeeperChanges.send(generated.first(), owner.client());
                 old.kill(0);
-                Path data = home.resolve("m0");
-                String command = "from zookeeper " + (compression.isEmpty() ? data : separateLogs(data));
-                String output = ctl.run(3, command);
-                ctl.run(3, command + " --compare");
-                old.restart(0);
-                old.awaitServing();
-                Polling.await(
-                        "the session continues", () -> owner.client().getState().isConnected());
-                stopped = owner.tree();
-                long ephemerals = stopped.values().stream().filter(Node::isHeld).count();
-                assertThat(output).contains("does not carry over: ephemeral nodes (" + ephemerals + ": ");
             }
+            Path data = home.resolve("m0");
+            String command = "from zookeeper " + (compression.isEmpty() ? data : separateLogs(data));
+            String output = ctl.run(3, command);
+            ctl.run(3, command + " --compare");
+            old.restart(0);
+            old.awaitServing();
+            Map<String, Node> stopped;
+            try (var resumed = owner.resume(address)) {
+                stopped = resumed.tree();
+            }
+            long ephemerals = stopped.values().stream().filter(Node::isHeld).count();
+            assertThat(output).contains("does not carry over: ephemeral nodes (" + ephemerals + ": ");
             try (var original = Session.open(address);
                     var ours =
                             Session.open(cluster.protocolAddresses("zookeeper").getFirst())) {
