@@ -34,13 +34,15 @@ final class ConsulSource implements MigrationSource {
 
     private final ConsulHttp servers;
     private final String prefix;
+    private final StandInSessions sessions;
     private final KeyWrites writes;
     private @Nullable KeyFeed feed;
 
     ConsulSource(ConsulHttp servers, SourceSystem.Location location) {
         this.servers = servers;
         this.prefix = location.prefix();
-        this.writes = new KeyWrites(servers, location.migration());
+        this.sessions = new StandInSessions(servers, location.migration());
+        this.writes = new KeyWrites(servers, sessions, location.migration());
     }
 
     static boolean isCopied(String key) {
@@ -132,7 +134,10 @@ final class ConsulSource implements MigrationSource {
     }
 
     private List<MigrationItem> items(Collection<ObjectNode> entries) throws IOException {
-        String own = entries.stream().anyMatch(entry -> !text(entry, "Session").isEmpty()) ? writes.session() : "";
+        StandInSessions.Existing own =
+                entries.stream().anyMatch(entry -> !text(entry, "Session").isEmpty())
+                        ? sessions.list()
+                        : StandInSessions.Existing.NONE;
         return entries.stream()
                 .map(entry -> {
                     expect(text(entry, "Key"));
@@ -145,7 +150,7 @@ final class ConsulSource implements MigrationSource {
                             .setHold(
                                     session.isEmpty()
                                             ? MigrationItem.Hold.FREE
-                                            : session.equals(own)
+                                            : own.contains(session)
                                                     ? MigrationItem.Hold.STAND_IN
                                                     : MigrationItem.Hold.OWNED)
                             .build();

@@ -10,6 +10,7 @@ import io.althing.api.v1.MigrationItem;
 import io.althing.cli.migrate.engine.Items;
 import io.althing.cli.migrate.engine.MigrationSource;
 import io.althing.cli.migrate.engine.Waits;
+import io.althing.cli.terminal.EscapedText;
 import io.althing.format.json.JsonTrees;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -22,15 +23,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// Copies keys from Althing back to Consul, after the clients have switched. Each transaction
 /// checks that the migration's own key, which has the marks of
 /// [io.althing.cli.migrate.engine.History], is unchanged. So a follower that was replaced cannot
-/// write.
-///
-/// A lock that is held in Althing gets a locked copy in Consul, its *stand-in*. One session without
-/// a TTL holds all stand-ins, on a node of its own that has no health checks.
+/// write. A lock that is held in Althing gets a locked copy, its *stand-in*: see [StandInSessions].
 final class KeyWrites {
     /// A key with a larger value does not fit into a transaction.
     private static final int TRANSACTION_BYTES_MAX = 300 << 10;
@@ -48,7 +47,7 @@ final class KeyWrites {
     private static final String NO_MARK = "Consul no longer has this follower's mark";
 
     private final ConsulHttp servers;
-    private final String node;
+    private final StandInSessions sessions;
     private final String markKey;
     private long fills = System.currentTimeMillis();
 
@@ -57,9 +56,9 @@ final class KeyWrites {
 
     private String marks = "";
 
-    KeyWrites(ConsulHttp servers, String migration) {
+    KeyWrites(ConsulHttp servers, StandInSessions sessions, String migration) {
         this.servers = servers;
-        this.node = MigrationSource.OWN_NAME + "-" + migration;
+        this.sessions = sessions;
         this.markKey = MigrationSource.OWN_NAME + "/" + migration + "/mark";
     }
 
@@ -69,8 +68,8 @@ final class KeyWrites {
     }
 
     /// Returns whether an item is written outside a transaction. Only a transaction can write a key such as `a//b`.
-    private static boolean isWrittenAlone(MigrationItem item, int transactionBytesMax) {
-        return item.getSerializedSize() > transactionBytesMax
+    private static boolean isWrittenAlone(MigrationItem item) {
+        return item.getSerializedSize() > TRANSACTION_BYTES_MAX
                 && ConsulSystem.hasUrl(item.getName().toStringUtf8());
     }
 
@@ -83,6 +82,11 @@ final class KeyWrites {
 
     private static long number(@Nullable ObjectNode entry, String field) {
         return entry == null ? 0 : JsonTrees.asLong(entry.get(field));
+    }
+
+    /// Returns the session that holds a key; empty if there is none.
+    private static String holder(@Nullable ObjectNode entry) {
+        return entry == null ? "" : text(entry, "Session");
     }
 
     private static ObjectNode at(String verb, String key, long index) {
@@ -146,52 +150,40 @@ final class KeyWrites {
         return errors.isEmpty();
     }
 
-    /// Returns the id of the session that holds the stand-ins; empty if there is none.
-    String session() throws IOException {
-        return servers.list("session/node/" + node + "?consistent").stream()
-                .map(each -> text(each, "ID"))
-                .sorted()
-                .findFirst()
-                .orElse("");
-    }
-
-    private String createdSession() throws IOException {
-        if (session().isEmpty()) {
-            servers.send("PUT", "catalog/register", "{\"Node\":\"" + node + "\",\"Address\":\"127.0.0.1\"}");
-            servers.send(
-                    "PUT",
-                    "session/create",
-                    "{\"Name\":\"" + node + "\",\"Node\":\"" + node
-                            + "\",\"Checks\":[],\"NodeChecks\":[],\"LockDelay\":\"1ms\"}");
-        }
-        return session();
-    }
-
     /// Writes the keys that are still as in `before`, and returns the names to write again.
     List<ByteString> write(List<MigrationItem> items, Map<String, ObjectNode> before, long numberMax)
             throws IOException {
-        boolean hasLocks =
-                items.stream().anyMatch(item -> item.getHold() == MigrationItem.Hold.OWNED || item.getLockIndex() > 0)
-                        || before.values().stream()
-                                .anyMatch(entry -> !text(entry, "Session").isEmpty());
-        String session = hasLocks ? createdSession() : "";
+        boolean hasLocks = items.stream()
+                        .anyMatch(item -> item.getHold() == MigrationItem.Hold.OWNED || item.getLockIndex() > 0)
+                || before.values().stream().anyMatch(entry -> !holder(entry).isEmpty());
+        StandInSessions.Existing own = hasLocks ? sessions.prepare() : StandInSessions.Existing.NONE;
         // Each write returns whether it has ended the work for its items.
         Map<List<MigrationItem>, Callable<Boolean>> writes = new LinkedHashMap<>();
         Map<MigrationItem, ObjectNode> plain = new LinkedHashMap<>();
+        // The dedicated sessions that writes have used, by their keys.
+        Map<String, String> used = new ConcurrentHashMap<>();
         for (MigrationItem item : items) {
-            ObjectNode old = before.get(item.getName().toStringUtf8());
-            List<ObjectNode> operations = operations(item, old, session);
+            String key = item.getName().toStringUtf8();
+            ObjectNode old = before.get(key);
+            String holder = holder(old);
+            boolean beginsStandIn = item.getHold() == MigrationItem.Hold.OWNED && !own.contains(holder);
+            if (beginsStandIn || own.dedicated().contains(holder)) {
+                writes.put(List.of(item), () -> {
+                    String session = beginsStandIn ? sessions.createDedicated() : holder;
+                    used.put(key, session);
+                    return writeOne(item, old, session);
+                });
+                continue;
+            }
+            List<ObjectNode> operations = operations(item, old, own.shared());
             if (operations.isEmpty()) {
                 continue;
             }
             List<ObjectNode> conditional = ifUnchanged(operations, old);
-            if (isWrittenAlone(item, TRANSACTION_BYTES_MAX)) {
-                writes.put(List.of(item), () -> writeLarge(item, old, session));
-            } else if (conditional.size() == 1 && item.getHold() != MigrationItem.Hold.OWNED) {
+            if (conditional.size() == 1 && !isWrittenAlone(item)) {
                 plain.put(item, conditional.getFirst());
             } else {
-                boolean isLast = !needsMoreSteps(item, old, operations);
-                writes.put(List.of(item), () -> commit(conditional) && isLast);
+                writes.put(List.of(item), () -> writeOne(item, old, own.shared()));
             }
         }
         for (List<MigrationItem> part :
@@ -199,15 +191,41 @@ final class KeyWrites {
             List<ObjectNode> operations = part.stream().map(plain::get).toList();
             writes.put(part, () -> commit(operations));
         }
-        // A write uses up two indexes at most.
+        // A write uses up two indexes at most, and two more if it creates and ends a session.
+        int indexesPerWrite = hasLocks ? 4 : 2;
         Iterator<Boolean> done = Waits.all(
                         writes.values().stream()
-                                .limit(Math.max(0, numberMax - servers.index()) / 2)
+                                .limit(Math.max(0, numberMax - servers.index()) / indexesPerWrite)
                                 .toList(),
                         ConsulHttp.REQUESTS_MAX)
                 .iterator();
         writes.keySet().removeIf(_ -> done.hasNext() && done.next());
+        endIdle(used);
         return Items.names(writes.keySet().stream().flatMap(List::stream).toList());
+    }
+
+    /// Writes one item with its own requests, and returns whether that has ended the work for it.
+    private boolean writeOne(MigrationItem item, @Nullable ObjectNode old, String session) throws IOException {
+        if (isWrittenAlone(item)) {
+            return writeLarge(item, old, session);
+        }
+        List<ObjectNode> operations = operations(item, old, session);
+        return commit(ifUnchanged(operations, old)) && !needsMoreSteps(item, old, operations);
+    }
+
+    /// Ends the sessions that do not hold their keys. The result of a write does not show that, because
+    /// a write that is repeated after a lost response fails although it has been applied.
+    private void endIdle(Map<String, String> sessionsByKey) throws IOException {
+        Map<String, ObjectNode> now = servers.entries(List.copyOf(sessionsByKey.keySet()));
+        List<String> idle = sessionsByKey.entrySet().stream()
+                .filter(each -> !holder(now.get(each.getKey())).equals(each.getValue()))
+                .map(Map.Entry::getValue)
+                .toList();
+        if (!idle.isEmpty()) {
+            sessions.end(idle);
+            // Only this write shows how many indexes the sessions have used up.
+            fill();
+        }
     }
 
     private static ObjectNode unchanged(String key, @Nullable ObjectNode old) {
@@ -249,7 +267,7 @@ final class KeyWrites {
         if (item.getHold() == MigrationItem.Hold.STAND_IN) {
             return List.of(with("set", item, ""));
         }
-        String holder = old == null ? "" : text(old, "Session");
+        String holder = holder(old);
         MigrationItem empty = item.toBuilder().clearValue().build();
         List<ObjectNode> operations = new ArrayList<>();
         long lockIndex = number(old, "LockIndex");
@@ -299,10 +317,9 @@ final class KeyWrites {
     /// Consul has no conditional lock or unlock there, so for these the index is checked just before the write.
     private boolean writeLarge(MigrationItem item, @Nullable ObjectNode old, String session) throws IOException {
         String key = item.getName().toStringUtf8();
-        boolean isLocked = old != null && !text(old, "Session").isEmpty();
         String condition = item.getHold() == MigrationItem.Hold.OWNED
                 ? "acquire=" + session
-                : item.getHold() == MigrationItem.Hold.FREE && isLocked
+                : item.getHold() == MigrationItem.Hold.FREE && !holder(old).isEmpty()
                         ? "release=" + session
                         : "cas=" + number(old, "ModifyIndex");
         return commit(List.of(unchanged(key, old)))
@@ -314,33 +331,49 @@ final class KeyWrites {
 
     /// Ends stand-ins. If that fails for a key, the key has changed, and that change causes another attempt.
     void release(List<MigrationItem> items) throws IOException {
-        String session = session();
+        StandInSessions.Existing own = sessions.list();
         Map<String, ObjectNode> now = servers.entries(
                 items.stream().map(item -> item.getName().toStringUtf8()).toList());
+        List<String> ended = new ArrayList<>();
+        List<ObjectNode> ofSharedSession = new ArrayList<>();
         for (MigrationItem item : items) {
             String key = item.getName().toStringUtf8();
             ObjectNode entry = now.get(key);
-            if (entry == null || session.isEmpty() || !text(entry, "Session").equals(session)) {
+            if (entry == null || !own.contains(holder(entry))) {
                 continue;
             }
-            // An unlock also writes the value and the flags, so it repeats those that Consul has.
-            MigrationItem freed = item.toBuilder()
-                    .setHold(MigrationItem.Hold.FREE)
-                    .setValue(ByteString.copyFrom(Base64.getDecoder().decode(text(entry, "Value"))))
-                    .setFlags(Long.parseUnsignedLong(text(entry, "Flags")))
-                    .build();
-            if (item.getAbsent()) {
-                commit(List.of(unchanged(key, entry), operation("delete", key)));
-            } else if (isWrittenAlone(freed, UNLOCK_BYTES_MAX)) {
-                writeLarge(freed, entry, session);
-            } else {
-                commit(List.of(unchanged(key, entry), with("unlock", freed, session)));
+            boolean isEnded = !item.getAbsent() || commit(List.of(unchanged(key, entry), operation("delete", key)));
+            if (isEnded && own.dedicated().contains(holder(entry))) {
+                ended.add(holder(entry));
+            } else if (!item.getAbsent()) {
+                ofSharedSession.add(entry);
             }
+        }
+        // The empty transaction checks the marks. If another follower takes over after that, it ends the same
+        // sessions, so none of them can stand in for a later holder.
+        if (!ended.isEmpty() && commit(List.of())) {
+            sessions.end(ended);
+        }
+        for (ObjectNode entry : ofSharedSession) {
+            unlock(entry);
         }
     }
 
+    /// Frees a key if it is unchanged. An unlock also writes the value and the flags, so it repeats those of the key.
+    private void unlock(ObjectNode entry) throws IOException {
+        String key = text(entry, "Key");
+        if (Base64.getDecoder().decode(text(entry, "Value")).length > UNLOCK_BYTES_MAX) {
+            throw new IOException("the holder of Consul's key " + EscapedText.cell(key) + " has ended, but version 1.1"
+                    + " has locked the key in a way that cannot be ended safely above 380 KiB: write a smaller value,"
+                    + " or delete the key");
+        }
+        ObjectNode unlock = operation("unlock", key);
+        List.of("Value", "Flags", "Session").forEach(field -> unlock.set(field, entry.get(field)));
+        commit(List.of(unchanged(key, entry), unlock));
+    }
+
     void leave() throws IOException {
-        servers.send("PUT", "catalog/deregister", "{\"Node\":\"" + node + "\"}");
+        sessions.endAll();
         servers.transact(List.of(operation("delete-tree", markKey)));
     }
 }

@@ -130,6 +130,127 @@ class ConsulMigrationDifferentialTest {
         }
     }
 
+    /// An unlock writes the value again, and is conditional only in a transaction, which these values do not fit into.
+    @Test
+    @Tag("thorough")
+    void theEndOfAStandInKeepsAWriteOfTheSameMoment() throws IOException {
+        try (var consul = SecuredServer.consul(folder);
+                var proxy = new InterposingProxy(consul.http());
+                var member = memberWithoutAcls();
+                var ctl = new MigrateCtl(member.cluster(), MANAGEMENT)) {
+            consul.ok(MANAGEMENT, policy("app", "key_prefix '' { policy = 'write' }"));
+            ctl.start("follow consul --from 127.0.0.1:" + proxy.port()).awaitOutput("phase: following");
+            ctl.run(0, "switch");
+            var holders = Map.of(
+                    "large", lock(member, "large", "$BYTES(500000)"),
+                    "grown", lock(member, "grown", "small"));
+            lock(member, "other", "small");
+            ctl.run(0, "rollback");
+            new MigrationCases.Writer(consul).write(List.of("PUT kv/grown $BYTES(500000)"));
+
+            for (String key : List.of("large", "grown")) {
+                proxy.beforeNextPlainWrite(() -> consul.ok(MANAGEMENT, "PUT kv/" + key + " acknowledged"));
+                holders.get(key).write(List.of("PUT session/destroy/$release"));
+                Polling.await(key + " is free", () -> holder(consul, key).isEmpty());
+                assertThat(consul.ok(MANAGEMENT, "GET kv/" + key + "?raw").equals("acknowledged"))
+                        .as("the write to %s is kept", key)
+                        .isTrue();
+            }
+            assertThat(holder(consul, "other")).isNotEmpty();
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    void theSessionOfAStandInEndsWithIt() throws IOException {
+        try (var consul = SecuredServer.consul(folder);
+                var member = memberWithoutAcls();
+                var ctl = new MigrateCtl(member.cluster(), MANAGEMENT)) {
+            consul.ok(MANAGEMENT, policy("app", "key_prefix '' { policy = 'write' }"));
+            ctl.start("follow consul --from 127.0.0.1:" + consul.http()).awaitOutput("phase: following");
+            ctl.run(0, "switch");
+            var toMember = new MigrationCases.Writer(member);
+            for (int i = 0; i < 100; i++) {
+                toMember.write(List.of(
+                        "PUT kv/freed/" + i + "?acquire=$release v",
+                        "PUT kv/deleted/" + i + "?acquire=$release v",
+                        "PUT kv/last/" + i + (i % 2 == 0 ? "?acquire=$release v" : "?acquire=$delete v")));
+            }
+            awaitStandIns(consul, 300);
+            toMember.write(List.of("DELETE kv/deleted/?recurse"));
+            for (int i = 0; i < 100; i++) {
+                toMember.write(List.of("PUT kv/freed/" + i + "?release=$release v"));
+            }
+            awaitStandIns(consul, 100);
+            ctl.run(0, "rollback");
+            toMember.write(List.of("PUT session/destroy/$release", "PUT session/destroy/$delete"));
+            awaitStandIns(consul, 0);
+            assertThat(liveKeys(consul)).hasSize(150);
+        }
+    }
+
+    /// A follower of version 1.1 has locked all stand-ins with the session that is named like its node.
+    @Test
+    @Tag("thorough")
+    void standInsOfAnOlderFollowerEndOneByOne() throws IOException {
+        try (var consul = SecuredServer.consul(folder);
+                var member = memberWithoutAcls();
+                var ctl = new MigrateCtl(member.cluster(), MANAGEMENT)) {
+            consul.ok(MANAGEMENT, policy("app", "key_prefix '' { policy = 'write' }"));
+            var follower = ctl.start("follow consul --from 127.0.0.1:" + consul.http());
+            follower.awaitOutput("phase: following");
+            ctl.run(0, "switch");
+            var first = lock(member, "first", "v");
+            var second = lock(member, "second", "v");
+            ctl.run(0, "rollback");
+            String shared = list(consul, "session/list").stream()
+                    .filter(session -> text(session, "Name").equals(text(session, "Node")))
+                    .map(session -> text(session, "ID"))
+                    .findFirst()
+                    .orElseThrow();
+            for (String key : List.of("first", "second")) {
+                String operation = "{'KV':{'Verb':'%s','Key':'" + key + "','Session':'%s'}}";
+                consul.ok(
+                        MANAGEMENT,
+                        ("PUT txn [" + operation + "," + operation + "]")
+                                .formatted("unlock", holder(consul, key), "lock", shared));
+            }
+
+            first.write(List.of("PUT session/destroy/$release"));
+            Polling.await("the first key is free", () -> holder(consul, "first").isEmpty());
+            assertThat(holder(consul, "second")).isEqualTo(shared);
+
+            new MigrationCases.Writer(consul).write(List.of("PUT kv/second $BYTES(500000)"));
+            second.write(List.of("PUT session/destroy/$release"));
+            follower.awaitOutput("write a smaller value");
+            consul.ok(MANAGEMENT, "PUT kv/second small");
+            Polling.await(
+                    "the second key is free", () -> holder(consul, "second").isEmpty());
+        }
+    }
+
+    /// Locks a key with a new session, and returns the writer that has this session.
+    private static MigrationCases.Writer lock(SecuredServer server, String key, String value) {
+        var writer = new MigrationCases.Writer(server);
+        writer.write(List.of("PUT kv/" + key + "?acquire=$release " + value));
+        return writer;
+    }
+
+    private static String holder(SecuredServer server, String key) {
+        return text(list(server, "kv/" + key).getFirst(), "Session");
+    }
+
+    /// Waits for a number of held keys, with one session for each, and one that raises the `LockIndex` of free keys.
+    private static void awaitStandIns(SecuredServer consul, int count) {
+        Polling.await(
+                count + " stand-ins",
+                () -> keys(consul).values().stream()
+                                        .filter(key -> key.has("Session"))
+                                        .count()
+                                == count
+                        && list(consul, "session/list").size() == count + 1);
+    }
+
     @Test
     @Tag("thorough")
     void instancesAreFoundOnBothSides() {

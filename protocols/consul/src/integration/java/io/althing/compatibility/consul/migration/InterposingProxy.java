@@ -1,0 +1,71 @@
+package io.althing.compatibility.consul.migration;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.util.concurrent.atomic.AtomicReference;
+
+/// Forwards requests to Consul. A test can let another client act at the worst moment: after all
+/// checks of the follower, and just before Consul gets its write.
+final class InterposingProxy implements AutoCloseable {
+    private static final String TOKEN = "X-Consul-Token";
+    private static final String INDEX = "X-Consul-Index";
+    private static final Runnable NOTHING = () -> {};
+
+    private final int consulPort;
+    private final HttpClient client =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final AtomicReference<Runnable> action = new AtomicReference<>(NOTHING);
+    private final HttpServer server;
+
+    InterposingProxy(int consulPort) throws IOException {
+        this.consulPort = consulPort;
+        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/", this::forward);
+        server.start();
+    }
+
+    int port() {
+        return server.getAddress().getPort();
+    }
+
+    /// Runs an action once, before the next `PUT` that is not a transaction. A transaction checks its own conditions.
+    void beforeNextPlainWrite(Runnable next) {
+        action.set(next);
+    }
+
+    private void forward(HttpExchange exchange) throws IOException {
+        try (exchange) {
+            URI uri = exchange.getRequestURI();
+            String method = exchange.getRequestMethod();
+            if (method.equals("PUT") && !uri.getPath().equals("/v1/txn")) {
+                action.getAndSet(NOTHING).run();
+            }
+            var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + consulPort + uri))
+                    .header(TOKEN, exchange.getRequestHeaders().getFirst(TOKEN))
+                    .method(
+                            method,
+                            BodyPublishers.ofByteArray(exchange.getRequestBody().readAllBytes()));
+            var response = client.sendAsync(request.build(), BodyHandlers.ofByteArray())
+                    .join();
+            response.headers()
+                    .firstValue(INDEX)
+                    .ifPresent(index -> exchange.getResponseHeaders().add(INDEX, index));
+            exchange.sendResponseHeaders(response.statusCode(), response.body().length);
+            exchange.getResponseBody().write(response.body());
+        }
+    }
+
+    @Override
+    public void close() {
+        server.stop(0);
+        client.shutdownNow();
+    }
+}
