@@ -4,6 +4,8 @@ import static io.althing.acceptance.deployment.Deployment.OPS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.althing.acceptance.deployment.Sandbox.Engine;
@@ -110,21 +112,29 @@ class ConformanceTest {
         }
     }
 
+    /// Reads only the needed fields, because the report also has the output of the tests, which can take 200 MB.
     private static Map<String, String> results(Path report) throws IOException {
         Map<String, String> results = new TreeMap<>();
-        for (JsonNode test : new ObjectMapper().readTree(report.toFile()).at("/0/SpecReports")) {
-            String state = test.path("State").asText();
-            if (test.path("LeafNodeType").asText().equals("It")
-                    && !List.of("skipped", "pending").contains(state)) {
-                String name = test.path("ContainerHierarchyTexts") + " "
-                        + test.path("LeafNodeText").asText();
+        var mapper = new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+        for (TestReport test : mapper.readValue(report.toFile(), SuiteReport[].class)[0].tests()) {
+            if (test.type().equals("It") && !List.of("skipped", "pending").contains(test.state())) {
                 results.put(
-                        name,
-                        state.equals("passed")
-                                ? ""
-                                : state + ": " + test.at("/Failure/Message").asText());
+                        test.containers() + " " + test.text(),
+                        test.state().equals("passed") ? "" : test.state() + ": " + test.failure());
             }
         }
         return results;
     }
+
+    /// Ginkgo's report of a suite.
+    private record SuiteReport(@JsonProperty("SpecReports") List<TestReport> tests) {}
+
+    private record TestReport(
+            @JsonProperty("LeafNodeType") String type,
+            @JsonProperty("State") String state,
+            @JsonProperty("ContainerHierarchyTexts") JsonNode containers,
+            @JsonProperty("LeafNodeText") String text,
+            @JsonProperty("Failure") Failure failure) {}
+
+    private record Failure(@JsonProperty("Message") String message) {}
 }
