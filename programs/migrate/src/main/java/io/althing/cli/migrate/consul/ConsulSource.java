@@ -176,7 +176,7 @@ final class ConsulSource implements MigrationSource {
 
     @Override
     public String difference(MigrationItem active, MigrationItem passive) {
-        if (passive.getLockIndex() < active.getLockIndex() && KeyWrites.canRaiseLockIndex(active)) {
+        if (passive.getLockIndex() < active.getLockIndex() && active.getHold() != MigrationItem.Hold.STAND_IN) {
             return "the LockIndex would go back";
         }
         return active.getFlags() == passive.getFlags()

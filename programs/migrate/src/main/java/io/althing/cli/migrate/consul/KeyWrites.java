@@ -2,6 +2,11 @@ package io.althing.cli.migrate.consul;
 
 import static io.althing.cli.migrate.JsonServer.text;
 import static io.althing.cli.migrate.consul.ConsulHttp.operation;
+import static io.althing.cli.migrate.consul.KeyEntries.LOCK_GAP_MAX;
+import static io.althing.cli.migrate.consul.KeyEntries.at;
+import static io.althing.cli.migrate.consul.KeyEntries.holder;
+import static io.althing.cli.migrate.consul.KeyEntries.number;
+import static io.althing.cli.migrate.consul.KeyEntries.unchanged;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -11,7 +16,6 @@ import io.althing.cli.migrate.engine.Items;
 import io.althing.cli.migrate.engine.MigrationSource;
 import io.althing.cli.migrate.engine.Waits;
 import io.althing.cli.terminal.EscapedText;
-import io.althing.format.json.JsonTrees;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
@@ -34,15 +38,8 @@ final class KeyWrites {
     /// A key with a larger value does not fit into a transaction.
     private static final int TRANSACTION_BYTES_MAX = 300 << 10;
 
-    /// Consul accepts a transaction of 512 KiB, with the values in Base64. An unlock needs no space for other
-    /// operations.
-    private static final int UNLOCK_BYTES_MAX = 380 << 10;
-
     /// How often one write locks and unlocks a key to raise its `LockIndex`. The rest is deferred.
     private static final int LOCK_STEPS_MAX = 20;
-
-    /// A `LockIndex` that is further behind is raised only by the steps of one write.
-    private static final int LOCK_GAP_MAX = 100_000;
 
     private static final String NO_MARK = "Consul no longer has this follower's mark";
 
@@ -56,20 +53,23 @@ final class KeyWrites {
 
     private String marks = "";
 
+    /// Whether an earlier follower or a failed write may have left sessions whose locks are still on their way.
+    private boolean mayHaveIdleSessions = true;
+
     KeyWrites(ConsulHttp servers, StandInSessions sessions, String migration) {
         this.servers = servers;
         this.sessions = sessions;
         this.markKey = MigrationSource.OWN_NAME + "/" + migration + "/mark";
     }
 
-    /// Returns whether an item fits into a transaction, in which its `LockIndex` can be raised.
-    static boolean canRaiseLockIndex(MigrationItem item) {
-        return item.getSerializedSize() <= TRANSACTION_BYTES_MAX && item.getHold() != MigrationItem.Hold.STAND_IN;
-    }
-
-    /// Returns whether an item is written outside a transaction. Only a transaction can write a key such as `a//b`.
-    private static boolean isWrittenAlone(MigrationItem item) {
-        return item.getSerializedSize() > TRANSACTION_BYTES_MAX
+    /// Returns whether an item needs a [LargeKeyWrite]. Only a transaction can write a key such as `a//b`.
+    ///
+    /// A lock with a large value needs one also if its new value is small. It then gets a new session, because a
+    /// follower that was replaced may be about to end the old one.
+    private static boolean isLarge(MigrationItem item, @Nullable ObjectNode old) {
+        boolean replacesLargeLock =
+                !item.getAbsent() && old != null && !holder(old).isEmpty() && !KeyEntries.canUnlock(old);
+        return (item.getSerializedSize() > TRANSACTION_BYTES_MAX || replacesLargeLock)
                 && ConsulSystem.hasUrl(item.getName().toStringUtf8());
     }
 
@@ -77,22 +77,7 @@ final class KeyWrites {
     private static boolean needsMoreSteps(MigrationItem item, @Nullable ObjectNode old, List<ObjectNode> operations) {
         boolean beginsAnew = text(operations.getFirst(), "Verb").equals("delete");
         long gap = item.getLockIndex() - (beginsAnew ? 0 : number(old, "LockIndex"));
-        return canRaiseLockIndex(item) && gap > LOCK_STEPS_MAX && gap <= LOCK_GAP_MAX;
-    }
-
-    private static long number(@Nullable ObjectNode entry, String field) {
-        return entry == null ? 0 : JsonTrees.asLong(entry.get(field));
-    }
-
-    /// Returns the session that holds a key; empty if there is none.
-    private static String holder(@Nullable ObjectNode entry) {
-        return entry == null ? "" : text(entry, "Session");
-    }
-
-    private static ObjectNode at(String verb, String key, long index) {
-        ObjectNode operation = operation(verb, key);
-        operation.put("Index", index);
-        return operation;
+        return item.getHold() != MigrationItem.Hold.STAND_IN && gap > LOCK_STEPS_MAX && gap <= LOCK_GAP_MAX;
     }
 
     String mark() throws IOException {
@@ -115,6 +100,10 @@ final class KeyWrites {
         }
         markIndex = number(results.getFirst(), "ModifyIndex");
         marks = next;
+        if (mayHaveIdleSessions) {
+            endIdle(sessions.list().dedicated());
+            mayHaveIdleSessions = false;
+        }
     }
 
     /// Raises Consul's index with writes that serve no other purpose.
@@ -160,17 +149,25 @@ final class KeyWrites {
         // Each write returns whether it has ended the work for its items.
         Map<List<MigrationItem>, Callable<Boolean>> writes = new LinkedHashMap<>();
         Map<MigrationItem, ObjectNode> plain = new LinkedHashMap<>();
-        // The dedicated sessions that writes have used, by their keys.
+        // The dedicated sessions that the writes have used, with their keys.
         Map<String, String> used = new ConcurrentHashMap<>();
         for (MigrationItem item : items) {
             String key = item.getName().toStringUtf8();
             ObjectNode old = before.get(key);
             String holder = holder(old);
-            boolean beginsStandIn = item.getHold() == MigrationItem.Hold.OWNED && !own.contains(holder);
-            if (beginsStandIn || own.dedicated().contains(holder)) {
+            boolean isDedicated = own.dedicated().containsKey(holder);
+            if (isDedicated) {
+                used.put(holder, key);
+            }
+            if (isLarge(item, old)) {
+                var large = new LargeKeyWrite(servers, sessions, this::commit, item, used);
+                writes.put(List.of(item), () -> large.run(old, numberMax));
+                continue;
+            }
+            if (isDedicated || item.getHold() == MigrationItem.Hold.OWNED && !own.contains(holder)) {
                 writes.put(List.of(item), () -> {
-                    String session = beginsStandIn ? sessions.createDedicated() : holder;
-                    used.put(key, session);
+                    String session = isDedicated ? holder : sessions.createDedicated(key);
+                    used.put(session, key);
                     return writeOne(item, old, session);
                 });
                 continue;
@@ -180,7 +177,7 @@ final class KeyWrites {
                 continue;
             }
             List<ObjectNode> conditional = ifUnchanged(operations, old);
-            if (conditional.size() == 1 && !isWrittenAlone(item)) {
+            if (conditional.size() == 1) {
                 plain.put(item, conditional.getFirst());
             } else {
                 writes.put(List.of(item), () -> writeOne(item, old, own.shared()));
@@ -193,6 +190,7 @@ final class KeyWrites {
         }
         // A write uses up two indexes at most, and two more if it creates and ends a session.
         int indexesPerWrite = hasLocks ? 4 : 2;
+        mayHaveIdleSessions = hasLocks;
         Iterator<Boolean> done = Waits.all(
                         writes.values().stream()
                                 .limit(Math.max(0, numberMax - servers.index()) / indexesPerWrite)
@@ -201,35 +199,38 @@ final class KeyWrites {
                 .iterator();
         writes.keySet().removeIf(_ -> done.hasNext() && done.next());
         endIdle(used);
+        mayHaveIdleSessions = false;
         return Items.names(writes.keySet().stream().flatMap(List::stream).toList());
     }
 
-    /// Writes one item with its own requests, and returns whether that has ended the work for it.
+    /// Writes one item with its own transaction, and returns whether that has ended the work for it.
     private boolean writeOne(MigrationItem item, @Nullable ObjectNode old, String session) throws IOException {
-        if (isWrittenAlone(item)) {
-            return writeLarge(item, old, session);
-        }
         List<ObjectNode> operations = operations(item, old, session);
         return commit(ifUnchanged(operations, old)) && !needsMoreSteps(item, old, operations);
     }
 
-    /// Ends the sessions that do not hold their keys. The result of a write does not show that, because
-    /// a write that is repeated after a lost response fails although it has been applied.
-    private void endIdle(Map<String, String> sessionsByKey) throws IOException {
-        Map<String, ObjectNode> now = servers.entries(List.copyOf(sessionsByKey.keySet()));
-        List<String> idle = sessionsByKey.entrySet().stream()
-                .filter(each -> !holder(now.get(each.getKey())).equals(each.getValue()))
-                .map(Map.Entry::getValue)
-                .toList();
+    /// Ends the dedicated sessions that do not hold their keys.
+    private void endIdle(Map<String, String> keysBySession) throws IOException {
+        List<String> idle = new ArrayList<>();
+        for (List<String> ids : Items.split(List.copyOf(keysBySession.keySet()), ConsulHttp.OPERATIONS_MAX)) {
+            Map<String, ObjectNode> now =
+                    servers.entries(ids.stream().map(keysBySession::get).toList());
+            ids.stream()
+                    .filter(id -> !holder(now.get(keysBySession.get(id))).equals(id))
+                    .forEach(idle::add);
+        }
         if (!idle.isEmpty()) {
-            sessions.end(idle);
+            end(idle);
             // Only this write shows how many indexes the sessions have used up.
             fill();
         }
     }
 
-    private static ObjectNode unchanged(String key, @Nullable ObjectNode old) {
-        return at(old == null ? "check-not-exists" : "check-index", key, number(old, "ModifyIndex"));
+    /// Ends sessions after a check of the marks, which shows that no later follower has created or used them.
+    private void end(List<String> ids) throws IOException {
+        if (!ids.isEmpty() && commit(List.of())) {
+            sessions.end(ids);
+        }
     }
 
     /// Makes the operations for a key fail if the key has changed. A plain write or deletion stays
@@ -275,7 +276,7 @@ final class KeyWrites {
         // A plain write resets the LockIndex. A key that has one was last written by a lock or an unlock.
         boolean endsWithLock = isOwned || item.getLockIndex() > 0;
         boolean isReached = endsWithLock && holder.isEmpty() && lockIndex == item.getLockIndex();
-        if (isReached && !isOwned && old != null && hasSameContent(item, old)) {
+        if (isReached && !isOwned && KeyEntries.hasSameContent(item, old)) {
             return List.of();
         }
         boolean isAhead = item.getLockIndex() > 0
@@ -306,29 +307,6 @@ final class KeyWrites {
         return operations;
     }
 
-    private static boolean hasSameContent(MigrationItem item, ObjectNode entry) {
-        return text(entry, "Value")
-                        .equals(Base64.getEncoder()
-                                .encodeToString(item.getValue().toByteArray()))
-                && text(entry, "Flags").equals(Long.toUnsignedString(item.getFlags()));
-    }
-
-    /// Writes a value outside a transaction. The key's own index then takes the place of the marks.
-    /// Consul has no conditional lock or unlock there, so for these the index is checked just before the write.
-    private boolean writeLarge(MigrationItem item, @Nullable ObjectNode old, String session) throws IOException {
-        String key = item.getName().toStringUtf8();
-        String condition = item.getHold() == MigrationItem.Hold.OWNED
-                ? "acquire=" + session
-                : item.getHold() == MigrationItem.Hold.FREE && !holder(old).isEmpty()
-                        ? "release=" + session
-                        : "cas=" + number(old, "ModifyIndex");
-        return commit(List.of(unchanged(key, old)))
-                && JsonTrees.asBoolean(servers.put(
-                        "kv/" + ConsulHttp.encoded(key) + "?flags=" + Long.toUnsignedString(item.getFlags()) + "&"
-                                + condition,
-                        item.getValue()));
-    }
-
     /// Ends stand-ins. If that fails for a key, the key has changed, and that change causes another attempt.
     void release(List<MigrationItem> items) throws IOException {
         StandInSessions.Existing own = sessions.list();
@@ -342,34 +320,23 @@ final class KeyWrites {
             if (entry == null || !own.contains(holder(entry))) {
                 continue;
             }
-            boolean isEnded = !item.getAbsent() || commit(List.of(unchanged(key, entry), operation("delete", key)));
-            if (isEnded && own.dedicated().contains(holder(entry))) {
+            boolean isEnded = !item.getAbsent() || commit(KeyEntries.deleteIfUnchanged(entry));
+            if (isEnded && own.dedicated().containsKey(holder(entry))) {
                 ended.add(holder(entry));
             } else if (!item.getAbsent()) {
                 ofSharedSession.add(entry);
             }
         }
-        // The empty transaction checks the marks. If another follower takes over after that, it ends the same
-        // sessions, so none of them can stand in for a later holder.
-        if (!ended.isEmpty() && commit(List.of())) {
-            sessions.end(ended);
-        }
+        // A follower that takes over now ends the same sessions, so none of them can stand in for a later holder.
+        end(ended);
         for (ObjectNode entry : ofSharedSession) {
-            unlock(entry);
+            if (!KeyEntries.canUnlock(entry)) {
+                throw new IOException("the holder of Consul's key " + EscapedText.cell(text(entry, "Key"))
+                        + " has ended, but version 1.1 has locked the key in a way that cannot be ended safely above"
+                        + " 380 KiB: write a smaller value, or delete the key");
+            }
+            commit(KeyEntries.unlockIfUnchanged(entry));
         }
-    }
-
-    /// Frees a key if it is unchanged. An unlock also writes the value and the flags, so it repeats those of the key.
-    private void unlock(ObjectNode entry) throws IOException {
-        String key = text(entry, "Key");
-        if (Base64.getDecoder().decode(text(entry, "Value")).length > UNLOCK_BYTES_MAX) {
-            throw new IOException("the holder of Consul's key " + EscapedText.cell(key) + " has ended, but version 1.1"
-                    + " has locked the key in a way that cannot be ended safely above 380 KiB: write a smaller value,"
-                    + " or delete the key");
-        }
-        ObjectNode unlock = operation("unlock", key);
-        List.of("Value", "Flags", "Session").forEach(field -> unlock.set(field, entry.get(field)));
-        commit(List.of(unchanged(key, entry), unlock));
     }
 
     void leave() throws IOException {

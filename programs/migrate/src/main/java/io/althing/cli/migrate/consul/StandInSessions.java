@@ -9,7 +9,7 @@ import io.althing.format.json.JsonTrees;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /// The sessions with which a follower locks keys in Consul. They have no TTL, and belong to a node
@@ -23,45 +23,45 @@ import java.util.stream.Collectors;
 /// One *shared* session locks and unlocks free keys, to raise their `LockIndex`. It also holds all
 /// stand-ins that a follower of version 1.1 has written.
 ///
-/// A dedicated session is left without a key if the follower dies in a write, or if a client of
-/// Consul deletes the stand-in. Such a session ends with the migration.
+/// A dedicated session is left without its key if a write fails, or if a client of Consul deletes
+/// the stand-in. Its name has the key, so that the next follower can find that out, and end it.
 final class StandInSessions {
     private final ConsulHttp servers;
     private final String node;
+    private final String dedicatedPrefix;
 
     /// The sessions at one moment.
     ///
     /// @param shared the id of the shared session; empty if there is none
-    record Existing(String shared, Set<String> dedicated) {
-        static final Existing NONE = new Existing("", Set.of());
+    /// @param dedicated the keys of the dedicated sessions, by their ids
+    record Existing(String shared, Map<String, String> dedicated) {
+        static final Existing NONE = new Existing("", Map.of());
 
         boolean contains(String session) {
-            return !session.isEmpty() && (session.equals(shared) || dedicated.contains(session));
+            return !session.isEmpty() && (session.equals(shared) || dedicated.containsKey(session));
         }
     }
 
     StandInSessions(ConsulHttp servers, String migration) {
         this.servers = servers;
         this.node = MigrationSource.OWN_NAME + "-" + migration;
+        this.dedicatedPrefix = node + " holds ";
     }
 
     Existing list() throws IOException {
         List<ObjectNode> all = servers.list("session/node/" + node + "?consistent");
         return new Existing(
                 all.stream()
-                        .filter(this::isShared)
+                        .filter(each -> text(each, "Name").equals(node))
                         .map(each -> text(each, "ID"))
                         .sorted()
                         .findFirst()
                         .orElse(""),
                 all.stream()
-                        .filter(each -> !isShared(each))
-                        .map(each -> text(each, "ID"))
-                        .collect(Collectors.toUnmodifiableSet()));
-    }
-
-    private boolean isShared(ObjectNode session) {
-        return text(session, "Name").equals(node);
+                        .filter(each -> text(each, "Name").startsWith(dedicatedPrefix))
+                        .collect(Collectors.toUnmodifiableMap(
+                                each -> text(each, "ID"),
+                                each -> text(each, "Name").substring(dedicatedPrefix.length()))));
     }
 
     /// Lists the sessions, after it has created the node and the shared session if they are missing.
@@ -76,9 +76,9 @@ final class StandInSessions {
         return list();
     }
 
-    /// Creates a dedicated session, and returns its id. [#prepare] must have been called before.
-    String createDedicated() throws IOException {
-        return create(node + "-stand-in");
+    /// Creates the dedicated session for a key, and returns its id. [#prepare] must have been called before.
+    String createDedicated(String key) throws IOException {
+        return create(dedicatedPrefix + key);
     }
 
     /// Without a lock delay, a waiting client can take a lock as soon as it sees that the lock is free.

@@ -31,14 +31,18 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Writes generated data into a real Consul, and migrates it in each way that `ctl migrate` offers.
 /// The same code then reads both systems through Consul's API. An item must be equal on both sides,
@@ -160,6 +164,85 @@ class ConsulMigrationDifferentialTest {
         }
     }
 
+    /// Outside a transaction, a lock writes its value without a condition.
+    @ParameterizedTest
+    @Tag("thorough")
+    @CsvSource({"false,false", "false,true", "true,false", "true,true"})
+    void aDelayedLockOfALargeValueFailsAfterARollback(boolean isStillHeld, boolean isFollowerReplaced)
+            throws Exception {
+        try (var consul = SecuredServer.consul(folder);
+                var proxy = new InterposingProxy(consul.http());
+                var member = memberWithoutAcls();
+                var ctl = new MigrateCtl(member.cluster(), MANAGEMENT)) {
+            consul.ok(MANAGEMENT, policy("app", "key_prefix '' { policy = 'write' }"));
+            String follow = "follow consul --from 127.0.0.1:" + proxy.port();
+            var follower = ctl.start(follow).awaitOutput("phase: following");
+            ctl.run(0, "switch");
+            var owner = lock(member, "large", "$BYTES(500000)");
+            awaitStandIns(consul, 1);
+
+            var delayed = proxy.delayNextLock();
+            owner.write(List.of("PUT kv/large?acquire=$release $BYTES(500001)"));
+            Runnable delivery = delayed.get(1, TimeUnit.MINUTES);
+            if (isFollowerReplaced) {
+                follower.kill();
+                ctl.start(follow);
+            }
+            if (!isStillHeld) {
+                owner.write(List.of("PUT session/destroy/$release"));
+            }
+            ctl.run(0, "rollback");
+            consul.ok(MANAGEMENT, "PUT kv/large acknowledged");
+            delivery.run();
+
+            assertThat(consul.ok(MANAGEMENT, "GET kv/large?raw").equals("acknowledged"))
+                    .as("the write is kept")
+                    .isTrue();
+            awaitStandIns(consul, isStillHeld ? 1 : 0);
+        }
+    }
+
+    /// Clients use the `LockIndex` as a fencing token. The follower is down during the handovers.
+    @Test
+    @Tag("thorough")
+    void theLockIndexOfALargeValueDoesNotGoBack() throws IOException {
+        try (var consul = SecuredServer.consul(folder);
+                var member = memberWithoutAcls();
+                var ctl = new MigrateCtl(member.cluster(), MANAGEMENT)) {
+            consul.ok(MANAGEMENT, policy("app", "key_prefix '' { policy = 'write' }"));
+            List<String> keys = List.of("same", "changed", "held", "shrunk");
+            keys.forEach(key -> lock(consul, key, "$BYTES(500000)").write(List.of("PUT session/destroy/$release")));
+            String follow = "follow consul --from 127.0.0.1:" + consul.http();
+            var follower = ctl.start(follow).awaitOutput("phase: following");
+            ctl.run(0, "switch");
+            var shrinking = lock(member, "shrunk", "$BYTES(500000)");
+            awaitStandIns(consul, 1);
+            follower.kill();
+
+            for (int i = 0; i < 25; i++) {
+                for (String key : List.of("same", "changed", "held")) {
+                    String value = "$BYTES(" + (key.equals("same") ? 500_000 : 500_001 + i) + ")";
+                    lock(member, key, value).write(List.of("PUT kv/" + key + "?release=$release " + value));
+                }
+            }
+            lock(member, "held", "$BYTES(400000)");
+            shrinking.write(List.of("PUT kv/shrunk?acquire=$release small"));
+            var lockIndexes = keys.stream().collect(Collectors.toMap(key -> key, key -> lockIndex(member, key)));
+            var contents = liveKeys(member);
+            ctl.start(follow);
+            ctl.run(0, "rollback");
+
+            assertThat(liveKeys(consul)).isEqualTo(contents);
+            lockIndexes.forEach(
+                    (key, last) -> assertThat(lockIndex(consul, key)).as(key).isGreaterThanOrEqualTo(last));
+            awaitStandIns(consul, 2);
+            Polling.await(
+                    "the cluster has Consul's LockIndex",
+                    () -> keys.stream().allMatch(key -> lockIndex(member, key) == lockIndex(consul, key)));
+            ctl.run(0, "verify consul");
+        }
+    }
+
     @Test
     @Tag("thorough")
     void theSessionOfAStandInEndsWithIt() throws IOException {
@@ -238,6 +321,11 @@ class ConsulMigrationDifferentialTest {
 
     private static String holder(SecuredServer server, String key) {
         return text(list(server, "kv/" + key).getFirst(), "Session");
+    }
+
+    private static long lockIndex(SecuredServer server, String key) {
+        var lockIndex = list(server, "kv/" + key).getFirst().get("LockIndex");
+        return lockIndex == null ? 0 : lockIndex.getAsLong();
     }
 
     /// Waits for a number of held keys, with one session for each, and one that raises the `LockIndex` of free keys.

@@ -9,7 +9,9 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 
 /// Forwards requests to Consul. A test can let another client act at the worst moment: after all
@@ -23,6 +25,7 @@ final class InterposingProxy implements AutoCloseable {
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final AtomicReference<Runnable> action = new AtomicReference<>(NOTHING);
+    private final AtomicReference<CompletableFuture<HttpRequest>> awaitedLock = new AtomicReference<>();
     private final HttpServer server;
 
     InterposingProxy(int consulPort) throws IOException {
@@ -41,6 +44,17 @@ final class InterposingProxy implements AutoCloseable {
         action.set(next);
     }
 
+    /// Keeps the next lock outside a transaction back, and closes its connection. The result sends it to Consul.
+    CompletableFuture<Runnable> delayNextLock() {
+        var lock = new CompletableFuture<HttpRequest>();
+        awaitedLock.set(lock);
+        return lock.thenApply(request -> () -> send(request));
+    }
+
+    private HttpResponse<byte[]> send(HttpRequest request) {
+        return client.sendAsync(request, BodyHandlers.ofByteArray()).join();
+    }
+
     private void forward(HttpExchange exchange) throws IOException {
         try (exchange) {
             URI uri = exchange.getRequestURI();
@@ -53,8 +67,12 @@ final class InterposingProxy implements AutoCloseable {
                     .method(
                             method,
                             BodyPublishers.ofByteArray(exchange.getRequestBody().readAllBytes()));
-            var response = client.sendAsync(request.build(), BodyHandlers.ofByteArray())
-                    .join();
+            var lock = uri.toString().contains("acquire=") ? awaitedLock.getAndSet(null) : null;
+            if (lock != null) {
+                lock.complete(request.build());
+                return;
+            }
+            var response = send(request.build());
             response.headers()
                     .firstValue(INDEX)
                     .ifPresent(index -> exchange.getResponseHeaders().add(INDEX, index));
