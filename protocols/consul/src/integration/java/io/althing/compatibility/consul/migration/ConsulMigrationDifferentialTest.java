@@ -14,6 +14,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonObject;
+import io.althing.api.v1.ListMigrationsRequest;
+import io.althing.api.v1.Migration;
+import io.althing.client.AlthingOptions;
 import io.althing.compatibility.consul.SecuredServer;
 import io.althing.platform.differential.Difference;
 import io.althing.platform.differential.Differential;
@@ -60,7 +63,7 @@ class ConsulMigrationDifferentialTest {
         RUNNING
     }
 
-    private interface Migration<C> {
+    private interface Procedure<C> {
         void run(SecuredServer consul, C generated) throws IOException;
     }
 
@@ -186,7 +189,7 @@ class ConsulMigrationDifferentialTest {
             Runnable delivery = delayed.get(1, TimeUnit.MINUTES);
             if (isFollowerReplaced) {
                 follower.kill();
-                ctl.start(follow);
+                takeOver(member, ctl, follow);
             }
             if (!isStillHeld) {
                 owner.write(List.of("PUT session/destroy/$release"));
@@ -229,7 +232,7 @@ class ConsulMigrationDifferentialTest {
             shrinking.write(List.of("PUT kv/shrunk?acquire=$release small"));
             var lockIndexes = keys.stream().collect(Collectors.toMap(key -> key, key -> lockIndex(member, key)));
             var contents = liveKeys(member);
-            ctl.start(follow);
+            takeOver(member, ctl, follow);
             ctl.run(0, "rollback");
 
             assertThat(liveKeys(consul)).isEqualTo(contents);
@@ -312,6 +315,23 @@ class ConsulMigrationDifferentialTest {
         }
     }
 
+    /// Starts another follower, and waits until it has claimed the migration and has reported.
+    private static void takeOver(SecuredServer member, MigrateCtl ctl, String follow) {
+        try (var althing = member.cluster().connect(AlthingOptions.defaults())) {
+            Supplier<Migration> migration = () -> althing.migrations()
+                    .list(ListMigrationsRequest.getDefaultInstance())
+                    .await()
+                    .getMigrations(0);
+            long fence = migration.get().getFence();
+            ctl.start(follow);
+            Polling.await("the follower claims", () -> migration.get().getFence() > fence);
+            String mark = migration.get().getProgress().getMark();
+            Polling.await(
+                    "the follower reports",
+                    () -> !migration.get().getProgress().getMark().equals(mark));
+        }
+    }
+
     /// Locks a key with a new session, and returns the writer that has this session.
     private static MigrationCases.Writer lock(SecuredServer server, String key, String value) {
         var writer = new MigrationCases.Writer(server);
@@ -346,7 +366,7 @@ class ConsulMigrationDifferentialTest {
     }
 
     /// Each case gets its own Consul, because a snapshot has all data of a server.
-    private <C> void check(int cases, Function<MigrationCases, C> generator, Migration<C> migration) {
+    private <C> void check(int cases, Function<MigrationCases, C> generator, Procedure<C> migration) {
         Differential.of((Random random) -> generator.apply(new MigrationCases(random)), generated -> {
                     found.clear();
                     try (var consul = SecuredServer.consul(Files.createTempDirectory(folder, "consul"))) {
