@@ -9,12 +9,15 @@ import io.althing.testkit.TestCluster;
 import io.althing.testkit.redis.RespClient;
 import java.io.EOFException;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.data.redis.connection.RedisSentinelConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 import org.springframework.data.redis.core.StringRedisTemplate;
@@ -51,6 +54,33 @@ class RedisRestartTest {
             try (var later = new RespClient(cluster.protocolPort(0, "redis"))) {
                 assertThat(List.of(end.getClass(), last.get()))
                         .isEqualTo(List.of(EOFException.class, later.run("INCRBY id 0")));
+            }
+        }
+    }
+
+    /// The pause of the leader is longer than the time for which a closing connection lingers.
+    @Test
+    @Tag("thorough")
+    void aMemberThatStopsWaitsForASlowCommit(@TempDir Path folder) throws Exception {
+        try (var cluster =
+                TestCluster.ofProcesses(folder, 3).withProtocols("redis").startAll()) {
+            int leader = cluster.leader();
+            int follower = (leader + 1) % 3;
+            try (var client = new RespClient(cluster.protocolPort(follower, "redis"))) {
+                assertThat(client.run("INCR id")).isEqualTo(":1");
+                cluster.pause(leader);
+                // Both commands form one group, so the first reply shows that the second command is running.
+                client.send("PING\r\nINCR id\r\n");
+                client.read();
+                cluster.process(follower).destroy();
+                var resumed = CompletableFuture.runAsync(
+                        () -> cluster.resume(leader), CompletableFuture.delayedExecutor(700, TimeUnit.MILLISECONDS));
+                try {
+                    assertThat(client.read()).isEqualTo(":2");
+                } finally {
+                    resumed.join();
+                    cluster.stop(follower);
+                }
             }
         }
     }

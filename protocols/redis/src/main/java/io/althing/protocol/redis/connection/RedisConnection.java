@@ -83,9 +83,11 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
     private boolean isBusy;
 
     private boolean isClosing;
-    private boolean isOutputEnded;
     private boolean isFlushDue;
     private @Nullable ByteBuf output;
+
+    /// Completes when the last reply has been written, or the connection is closed.
+    private final CompletableFuture<@Nullable Void> outputEnded = new CompletableFuture<>();
 
     public RedisConnection(RedisEnvironment environment, ClientConnection client, Channel channel) {
         this.environment = environment;
@@ -95,6 +97,7 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
         this.session = new RedisSession(environment, client, this);
         channel.closeFuture().addListener(_ -> {
             environment.connections.remove(this);
+            outputEnded.complete(null);
             session.close();
             session.stopWaiting();
             // Free the queue now. A pending login or write can keep this object alive after the server stops
@@ -175,8 +178,7 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
             }
         }
         flush();
-        if (isClosing && !isBusy && group.isEmpty() && !isOutputEnded) {
-            isOutputEnded = true;
+        if (isClosing && !isBusy && group.isEmpty() && outputEnded.complete(null)) {
             LingeringClose.finish(channel);
         }
         boolean hasSpace = waitingBytes < WAITING_BYTES_MAX && channel.isWritable();
@@ -305,7 +307,7 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
     /// Sends a push message. A client with too many unread bytes is disconnected instead, so that
     /// it notices the missed messages.
     void push(List<RedisReply> message) {
-        if (!channel.isActive() || isOutputEnded) {
+        if (!channel.isActive() || outputEnded.isDone()) {
             return;
         }
         if (channel.bytesBeforeWritable() > UNREAD_BYTES_MAX) {
@@ -341,11 +343,14 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
     }
 
     /// Closes the connection after the running commands are answered. Thread-safe.
-    void closeWhenIdle() {
+    ///
+    /// @return completes when their replies have been written, or the connection is closed
+    CompletableFuture<?> closeWhenIdle() {
         execute(() -> {
             closeAfterReplies();
             advance();
         });
+        return outputEnded;
     }
 
     /// Closes the connection if its user was deleted, has a new password, or may no longer read one

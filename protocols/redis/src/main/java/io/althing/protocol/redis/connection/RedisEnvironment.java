@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -144,9 +145,14 @@ public final class RedisEnvironment implements AutoCloseable {
                 .sample(droppedSubscribers.sum());
     }
 
+    /// Closes the connections, and waits up to two seconds for the replies to their running commands. A client would
+    /// send an unanswered command again, although it may have run.
     public void drain() {
         isDraining = true;
-        connections.forEach(RedisConnection::closeWhenIdle);
+        var answered = connections.stream().map(RedisConnection::closeWhenIdle).toArray(CompletableFuture<?>[]::new);
+        CompletableFuture.allOf(answered)
+                .completeOnTimeout(null, 2, TimeUnit.SECONDS)
+                .join();
     }
 
     @Override
