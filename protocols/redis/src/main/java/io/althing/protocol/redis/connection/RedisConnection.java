@@ -345,6 +345,7 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
     /// Closes the connection after the running commands are answered. Thread-safe.
     ///
     /// @return completes when their replies have been written, or the connection is closed
+    @CanIgnoreReturnValue
     CompletableFuture<?> closeWhenIdle() {
         execute(() -> {
             closeAfterReplies();
