@@ -23,7 +23,7 @@ record TestRun(Path checkout, PrintStream out) {
     /// A commit whose files have all passed the check of the formatting and the static analysis. Both
     /// leave out the files that have not changed since, which saves about eight minutes of CPU time.
     /// Move it to a commit on which `.ci/run` has passed. The nightly run checks all files.
-    private static final String ALL_CHECKED = "97b2a9447e485a3531144d1519fc2540061ffa40";
+    private static final String ALL_CHECKED = "8375fce3112c5d44e60521c1702aa32c36befa6e";
 
     private static final int CORES = Runtime.getRuntime().availableProcessors();
     private static final int MODULES_AT_ONCE = Math.min(2 * CORES, 4);
