@@ -10,6 +10,10 @@
   </parent>
   <artifactId>althing-feature-zookeeper</artifactId>
 
+  <properties>
+    <tests.extended.skip>false</tests.extended.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.althing</groupId>

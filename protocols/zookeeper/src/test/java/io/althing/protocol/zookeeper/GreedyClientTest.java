@@ -23,6 +23,7 @@ import org.apache.zookeeper.proto.ExistsRequest;
 import org.apache.zookeeper.proto.RequestHeader;
 import org.apache.zookeeper.proto.SetDataRequest;
 import org.apache.zookeeper.proto.SetWatches;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Clients that need much memory.
@@ -74,6 +75,7 @@ class GreedyClientTest {
 
     /// Long paths make the watches large, so that few of them reach the limit.
     @Test
+    @Tag("extended")
     void aClientWithTooManyWatchesGetsAnErrorAndKeepsThem() throws Exception {
         String longName = "/" + "x".repeat(1_000_000);
         long countMax = HeapShare.WATCHES.bytes() / longName.length() + 2;
@@ -102,6 +104,7 @@ class GreedyClientTest {
     }
 
     @Test
+    @Tag("extended")
     void aClientThatDoesNotReadItsEventsIsDisconnected() throws Exception {
         String path = "/" + "x".repeat(10_000);
         int changesInOneRequest = 50;

@@ -7,10 +7,12 @@ import java.util.Map;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ManyChildrenTest {
     @Test
+    @Tag("extended")
     void aListOfChildrenThatIsTooLargeIsRefusedAndTheSessionGoesOn() throws Exception {
         try (var server = new ZooKeeperFixture(Map.of())) {
             var client = server.client();

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Requests that would take much time or memory on all members, or tell too much.
@@ -105,6 +106,7 @@ class RedisLimitsTest {
     }
 
     @Test
+    @Tag("extended")
     void theWorkOfCombiningSetsIsLimited() {
         fillSet(2_000);
         for (String name : List.of("sunion", "sinter")) {

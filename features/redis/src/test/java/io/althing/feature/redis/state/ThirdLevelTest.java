@@ -20,6 +20,7 @@ import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.StateMachineModules;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -115,6 +116,7 @@ class ThirdLevelTest {
     }
 
     @Test
+    @Tag("extended")
     void theLargestHashWithExpiringFieldsAndTheLargestBitmapCanBeDeleted() {
         raise(FeatureLevel.THIRD);
         String fill = "for i = 1, 2000 do redis.call('hsetex', 'h', 'ex', 99, 'fields', 1,"
@@ -134,6 +136,7 @@ class ThirdLevelTest {
     }
 
     @Test
+    @Tag("extended")
     void aRequestInTheLogCanSortOrSearchTheLargestKeyOnlyOnce() {
         raise(FeatureLevel.THIRD);
         for (int part = 0; part < 10; part++) {

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ZooKeeperModuleTest {
@@ -414,6 +415,7 @@ class ZooKeeperModuleTest {
     }
 
     @Test
+    @Tag("extended")
     void aLargeParentStaysFast() {
         zookeeper.create(session, "/p");
         for (int i = 0; i < 1_000; i++) {

@@ -65,6 +65,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -319,6 +320,7 @@ class RequestsTest {
     }
 
     @Test
+    @Tag("extended")
     void onlyFailedBatchesOfEverNewInstancesEndAConnection() throws Exception {
         var ended = new CompletableFuture<Void>();
         connection.onEnd(() -> ended.complete(null));
@@ -346,6 +348,7 @@ class RequestsTest {
     }
 
     @Test
+    @Tag("extended")
     void aConnectionCanRegisterMoreServicesThanItCanFollow() throws Exception {
         var handler = handler(naming.handlers(), InstanceRequest.class);
         List<CompletableFuture<?>> running = new ArrayList<>();
