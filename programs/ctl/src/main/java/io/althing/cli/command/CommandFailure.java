@@ -86,6 +86,10 @@ public final class CommandFailure extends RuntimeException {
             case UnavailableException _
             when what.contains("485454502f") ->
                 "that port serves only HTTP/1: give --endpoints with a member's client port, which is 2379 by default";
+            case UnavailableException _
+            when what.contains("First received frame was not SETTINGS") ->
+                "that port serves another protocol: give --endpoints with a member's client port, which is 2379 by"
+                        + " default";
             // The ID of a new member is a hash of its URLs and the current second.
             case RefusedException _
             when what.contains("Peer URLs already exists") || what.contains("member ID already exist") ->

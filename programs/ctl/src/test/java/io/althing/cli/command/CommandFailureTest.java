@@ -30,5 +30,7 @@ class CommandFailureTest {
         String answer = "First received frame was not SETTINGS. Hex dump for first 5 bytes: 485454502f";
         assertThat(CommandFailure.explain(new UnavailableException(answer, null)))
                 .contains("that port serves only HTTP/1");
+        assertThat(CommandFailure.explain(new UnavailableException(answer.replace("485454502f", "2d45525220"), null)))
+                .contains("that port serves another protocol");
     }
 }
