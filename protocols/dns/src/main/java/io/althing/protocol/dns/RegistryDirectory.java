@@ -120,6 +120,13 @@ final class RegistryDirectory implements DnsDirectory {
         });
     }
 
+    @Override
+    public void reportLookup(String service) {
+        if (isServiceReadable(service)) {
+            lookups.accept(service);
+        }
+    }
+
     private boolean isServiceReadable(String service) {
         return isReadable(RegistryView.serviceName(service));
     }
@@ -138,7 +145,7 @@ final class RegistryDirectory implements DnsDirectory {
         if (query == null || !isServiceReadable(query.target().service())) {
             return null;
         }
-        lookups.accept(query.target().service());
+        PreparedSearch.servicesOf(store, query).forEach(this::reportLookup);
         PreparedSearch.Result found =
                 PreparedSearch.execute(store, query, query.target().near(), this::isServiceReadable);
         return new QueryResult(

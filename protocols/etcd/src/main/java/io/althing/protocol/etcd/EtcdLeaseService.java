@@ -40,6 +40,7 @@ public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
     private final Member member;
     private final ArrivalOrder order;
     private final EtcdResponses responses;
+    private final RenewedKeys renewedKeys = new RenewedKeys();
 
     EtcdLeaseService(Member member, ArrivalOrder order) {
         this.order = order;
@@ -98,7 +99,8 @@ public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
     @Override
     public StreamObserver<LeaseKeepAliveRequest> leaseKeepAlive(StreamObserver<LeaseKeepAliveResponse> call) {
         var out = (ServerCallStreamObserver<LeaseKeepAliveResponse>) call;
-        return new KeepAliveStream(member, order, AuthenticationInterceptor.currentCaller(), responses, out);
+        return new KeepAliveStream(
+                member, order, AuthenticationInterceptor.currentCaller(), responses, renewedKeys, out);
     }
 
     @Override

@@ -7,9 +7,11 @@ import io.althing.feature.coordination.state.CoordinationModule;
 import io.althing.feature.coordination.state.CoordinationQueries;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
+import io.althing.platform.activity.RequestActivity;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.error.RequestException;
 import io.althing.platform.read.ArrivalOrder;
+import io.althing.platform.usage.UsageInterceptor;
 import io.althing.protocol.etcd.message.EtcdResponses;
 import io.althing.protocol.etcd.message.NewerFields;
 import io.althing.store.auth.Caller;
@@ -30,6 +32,8 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
     private final ArrivalOrder order;
     private final Caller caller;
     private final EtcdResponses responses;
+    private final RenewedKeys renewedKeys;
+    private final RequestActivity activity = UsageInterceptor.currentActivity();
     private final ServerCallStreamObserver<LeaseKeepAliveResponse> out;
 
     @GuardedBy("this")
@@ -51,11 +55,13 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
             ArrivalOrder order,
             Caller caller,
             EtcdResponses responses,
+            RenewedKeys renewedKeys,
             ServerCallStreamObserver<LeaseKeepAliveResponse> out) {
         this.member = member;
         this.order = order;
         this.caller = caller;
         this.responses = responses;
+        this.renewedKeys = renewedKeys;
         this.out = out;
         out.disableAutoRequest();
         out.setOnReadyHandler(this::requestMore);
@@ -114,6 +120,9 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
     }
 
     private LeaseKeepAliveResponse renewed(Renewal renewal, long ttlSeconds) {
+        if (ttlSeconds > 0) {
+            renewedKeys.report(member.store(), renewal.visibleId(), activity);
+        }
         return NewerFields.renewed(
                 LeaseKeepAliveResponse.newBuilder()
                         .setHeader(responses.header(renewal.revision()))

@@ -7,6 +7,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
+import io.althing.api.v1.ActivityGrpc;
+import io.althing.api.v1.ActivityUseRequest;
 import io.althing.client.Althing;
 import io.althing.client.messaging.GroupProgress;
 import io.althing.client.messaging.NewMessage;
@@ -152,6 +155,22 @@ class ClassicClientTest {
         assertThat(consumer.poll(LONG.toMillis()))
                 .extracting(ClassicClients::body)
                 .containsExactly("b");
+    }
+
+    @Test
+    void aConsumerWithAssignedQueuesUsesItsGroup() throws Exception {
+        clients.producer("assigned", 1).send(message("assigned", "a"));
+        var consumer = clients.configure(new DefaultLitePullConsumer("assignee"), DefaultLitePullConsumer::shutdown);
+        consumer.start();
+        consumer.assign(List.of(new MessageQueue("assigned", "althing", 0)));
+        assertThat(consumer.poll(LONG.toMillis())).hasSize(1);
+
+        var request = ActivityUseRequest.newBuilder()
+                .setKind("group")
+                .setName(ByteString.copyFromUtf8("assignee"))
+                .build();
+        assertThat(althing.call(ActivityGrpc.getUseMethod(), request).await().getUsesList())
+                .isNotEmpty();
     }
 
     @Test

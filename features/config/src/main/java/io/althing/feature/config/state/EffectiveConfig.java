@@ -29,6 +29,11 @@ public record EffectiveConfig(List<Release> sources, String version, long revisi
         return sources.getFirst();
     }
 
+    /// Returns the paths of the namespaces that contribute.
+    public List<String> sourcePaths() {
+        return sources.stream().map(release -> release.namespace().path()).toList();
+    }
+
     /// Returns the file including all inherited items. The file is built anew on each call.
     public NamespaceFile file() {
         var file = release().file();

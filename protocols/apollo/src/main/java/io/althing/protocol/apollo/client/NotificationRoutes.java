@@ -3,6 +3,7 @@ package io.althing.protocol.apollo.client;
 import com.ctrip.framework.apollo.core.dto.ApolloConfigNotification;
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.althing.feature.config.service.ConfigAccess;
+import io.althing.feature.config.state.ConfigLookup;
 import io.althing.feature.config.state.ConfigPermission;
 import io.althing.feature.config.state.ConfigReader;
 import io.althing.feature.config.state.model.ConfigClient;
@@ -20,12 +21,13 @@ import io.althing.protocol.apollo.http.ApolloResponse;
 import io.althing.protocol.apollo.http.ApolloRoute;
 import io.althing.protocol.apollo.http.Namespaces;
 import io.althing.store.auth.Caller;
-import io.althing.store.data.Bytes;
 import io.althing.store.data.Limit;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /// The long-poll route that notifies applications of changed namespaces. An application waits for
@@ -110,7 +112,8 @@ public final class NotificationRoutes {
     /// @param readable the namespaces that the client may read, with their names spelled as they
     ///     are stored
     /// @param changes notifications for the changes that the client does not know yet
-    private record State(List<Interest> readable, List<ApolloConfigNotification> changes) {}
+    /// @param followed the readable namespaces, and those that they inherit from or fall back to
+    private record State(List<Interest> readable, List<ApolloConfigNotification> changes, Set<NamespaceId> followed) {}
 
     /// One long-poll request. Its response lists all namespaces that have changed, or is "304 Not
     /// Modified" after the timeout.
@@ -139,9 +142,7 @@ public final class NotificationRoutes {
                     call.onError(error);
                     return;
                 }
-                state.readable()
-                        .forEach(each -> activity.polls(
-                                NameKind.CONFIG, Bytes.utf8(each.id().path()), false));
+                state.followed().forEach(each -> activity.polls(NameKind.CONFIG, each.path(), false));
                 if (state.changes().isEmpty()) {
                     call.setTimeout(waitMax.toMillis(), () -> call.onNext(List.of()));
                     call.hold(() -> subscribe(state.readable()));
@@ -169,8 +170,15 @@ public final class NotificationRoutes {
             var changes = new ArrayList<ApolloConfigNotification>();
             long lostRevision =
                     Math.min(context.member().store().sites().lostWrites().revision(), reader.storeRevision());
+            Set<NamespaceId> followed = new LinkedHashSet<>();
             for (Interest interest : readable) {
-                long changed = reader.revision(interest.id(), interest.client());
+                ConfigLookup lookup =
+                        reader.lookup(interest.id(), interest.client().zone());
+                for (NamespaceId level : lookup.levels()) {
+                    followed.add(level);
+                    followed.add(level.inCluster(NamespaceId.DEFAULT));
+                }
+                long changed = lookup.revision();
                 // After a promotion with loss, the client may have a release that this cluster has never seen.
                 long revision = changed > 0 || interest.known() > 0 ? Math.max(changed, lostRevision) : changed;
                 // A known revision above the store's comes from before a backup was restored, so the client must
@@ -179,7 +187,7 @@ public final class NotificationRoutes {
                     changes.add(interest.notification(revision));
                 }
             }
-            return new State(readable, changes);
+            return new State(readable, changes, followed);
         }
 
         /// Subscribes to changes of the namespaces.

@@ -3,14 +3,18 @@ package io.althing.protocol.consul.agent;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.althing.feature.registry.state.RegistryOperation;
 import io.althing.feature.registry.state.RegistryRequest;
+import io.althing.feature.registry.state.RegistryView;
 import io.althing.feature.registry.state.model.Check;
 import io.althing.feature.registry.state.model.CheckDefinition;
 import io.althing.feature.registry.state.model.CheckId;
 import io.althing.feature.registry.state.model.CheckKind;
 import io.althing.feature.registry.state.model.Health;
+import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.feature.registry.state.model.MemberCheck;
 import io.althing.format.json.JsonTrees;
 import io.althing.node.Outcome;
+import io.althing.platform.activity.NameKind;
+import io.althing.platform.activity.UseType;
 import io.althing.protocol.consul.filter.Filter;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
@@ -23,6 +27,7 @@ import io.althing.protocol.consul.registry.RegistryChanges;
 import io.althing.protocol.consul.registry.RegistryProposer;
 import io.althing.protocol.consul.registry.RegistryReader;
 import io.althing.protocol.consul.registry.Scope;
+import io.althing.store.data.Bytes;
 import java.util.List;
 
 /// The routes that list, register and update the health checks on the agent's node.
@@ -100,6 +105,7 @@ final class AgentChecks {
             RegistryProposer.checkPermission(call, RegistryRequest.of(operation));
             if (known != null) {
                 requireReported(known.value());
+                reportHold(call, view, known.value());
             }
             boolean isHeartbeat = known != null
                     && known.value().health() == health
@@ -111,6 +117,17 @@ final class AgentChecks {
                 RegistryProposer.write(call, List.of(operation), call::respondOk);
             }
         });
+    }
+
+    /// A provider registers only once, so its heartbeats show that it still holds the service.
+    private static void reportHold(ApiCall call, RegistryView view, Check check) {
+        var instance = check.instance().isEmpty()
+                ? null
+                : view.instance(new InstanceId(check.id().node(), check.instance()));
+        if (instance != null) {
+            Bytes service = Bytes.utf8(instance.value().definition().service());
+            call.activity().uses(UseType.HOLD, NameKind.SERVICE, service, false);
+        }
     }
 
     private static void requireReported(Check check) {

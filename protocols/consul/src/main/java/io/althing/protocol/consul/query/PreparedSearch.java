@@ -45,6 +45,14 @@ public final class PreparedSearch {
                         query.value(), id == null ? idOrName : query.value().name());
     }
 
+    /// Returns the names under which the service of a query is registered, because the query ignores
+    /// their case. If it is not registered, the result is the query's own spelling.
+    public static List<String> servicesOf(StoreView store, PreparedQuery query) {
+        String service = query.target().service();
+        List<String> spellings = RegistryLocation.LOCAL.view(store).spellingsOfService(service);
+        return spellings.isEmpty() ? List.of(service) : spellings;
+    }
+
     /// Executes a query.
     ///
     /// @param query a query returned by [#find]

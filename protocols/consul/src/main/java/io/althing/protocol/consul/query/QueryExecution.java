@@ -26,7 +26,9 @@ final class QueryExecution {
             if (!isReadable.test(service)) {
                 throw ApiException.permissionDenied();
             }
-            call.activity().read(NameKind.SERVICE, service);
+            PreparedSearch.servicesOf(store, query).stream()
+                    .filter(isReadable)
+                    .forEach(each -> call.activity().read(NameKind.SERVICE, each));
             String near = call.parameter("near").isEmpty() ? query.target().near() : call.parameter("near");
             var found =
                     PreparedSearch.execute(store, query, AGENT.contains(near) ? call.agentNode() : near, isReadable);

@@ -20,6 +20,9 @@ public interface DnsDirectory {
     /// DNS clients may not read the service.
     List<ServiceInstance> instances(String service);
 
+    /// Notes that a query looks up a service without reading its instances.
+    default void reportLookup(String service) {}
+
     /// The result of a prepared query.
     ///
     /// @param datacenter the data centre of the instances, or an empty string for this directory's

@@ -37,6 +37,9 @@ record KubernetesAnswers(DnsDirectory directory, ZoneRecords zone, Name name, in
         if (service == null || !service.labels().containsKey(KubernetesNames.NAMESPACE_LABEL)) {
             return DnsAnswer.NO_SUCH_NAME;
         }
+        if (!service.address().isEmpty() && (first == 0 || labels.getFirst().startsWith("_"))) {
+            directory.reportLookup(service.name());
+        }
         List<String> prefix = labels.subList(0, first);
         boolean isPort = first == 2 && prefix.stream().allMatch(label -> label.startsWith("_"));
         List<Entry> entries;

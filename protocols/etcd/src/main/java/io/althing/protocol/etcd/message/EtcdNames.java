@@ -51,6 +51,16 @@ public final class EtcdNames {
         }
     }
 
+    /// Reports that a client keeps a key alive, and the lock if the key is a claim to one.
+    public static void reportRenewal(Bytes key, long lease, RequestActivity activity) {
+        ByteString name = ByteStrings.toByteString(key);
+        ByteString suffix = suffixOf(lease);
+        if (name.endsWith(suffix)) {
+            report(nameOf(UseType.HOLD, name.substring(0, name.size() - suffix.size()), ByteString.EMPTY), activity);
+        }
+        activity.uses(UseType.HOLD, NameKind.KEY, key, false);
+    }
+
     private static void report(ReportedName name, RequestActivity activity) {
         activity.uses(name.type(), name.kind(), name.name(), name.isPrefix());
     }

@@ -66,7 +66,7 @@ final class ConfigListeners {
     private CompletableFuture<Boolean> isChanged(
             Call<ConfigBatchListenRequest> call, ConfigClient client, NamespaceId namespace, ConfigListenContext file) {
         String known = Objects.requireNonNullElse(file.getMd5(), "");
-        return configs.find(call.caller(), namespace, client, "")
+        return configs.find(call.caller(), namespace, client, "", call.activity())
                 .thenApply(found -> {
                     follow(call, client, namespace, file, found);
                     return !found.map(NacosConfigFile::md5).orElse("").equals(known);

@@ -4,6 +4,7 @@ import io.althing.feature.config.state.model.ConfigClient;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.node.metrics.WaitingCallMetrics;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.activity.RequestActivity;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.read.Subscription;
@@ -57,6 +58,7 @@ public final class ConfigPolls {
             ConfigClient client,
             List<Known> files,
             long waitMillis,
+            RequestActivity activity,
             Function<List<String>, T> response) {
         List<Known> readable = files.stream()
                 .filter(file -> configs.mayRead(caller, file.id()))
@@ -72,7 +74,7 @@ public final class ConfigPolls {
         List<CompletableFuture<Compared>> reads = new ArrayList<>();
         // The first read confirms that this member is up to date. The other reads are local and need no message to
         // the leader.
-        var first = compare(caller, client, readable.getFirst(), true);
+        var first = compare(caller, client, readable.getFirst(), true, activity);
         var last = first;
         reads.add(first);
         for (Known file : readable.subList(1, readable.size())) {
@@ -81,7 +83,7 @@ public final class ConfigPolls {
             last = last.thenComposeAsync(
                     _ -> result.isDone()
                             ? CompletableFuture.failedFuture(ErrorKind.CANCELLED.because("the client has disconnected"))
-                            : compare(caller, client, file, false),
+                            : compare(caller, client, file, false, activity),
                     context.watchExecutor());
             reads.add(last);
         }
@@ -105,8 +107,11 @@ public final class ConfigPolls {
         return null;
     }
 
-    private CompletableFuture<Compared> compare(Caller caller, ConfigClient client, Known file, boolean isLatest) {
-        return (isLatest ? configs.find(caller, file.id, client, "") : configs.findHere(caller, file.id, client))
+    private CompletableFuture<Compared> compare(
+            Caller caller, ConfigClient client, Known file, boolean isLatest, RequestActivity activity) {
+        return (isLatest
+                        ? configs.find(caller, file.id, client, "", activity)
+                        : configs.findHere(caller, file.id, client, activity))
                 .thenApply(found -> new Compared(
                         file,
                         !found.map(NacosConfigFile::md5).orElse("").equals(file.md5),
@@ -119,7 +124,7 @@ public final class ConfigPolls {
     private Runnable subscribe(Caller caller, ConfigClient client, List<Compared> all, WaitingCall<List<String>> call) {
         List<Subscription> subscriptions = new ArrayList<>();
         for (Compared each : all) {
-            LongConsumer changed = _ -> compare(caller, client, each.file, false)
+            LongConsumer changed = _ -> compare(caller, client, each.file, false, RequestActivity.NONE)
                     .thenAccept(now -> {
                         if (now.isChanged) {
                             call.onNext(List.of(each.file.name));

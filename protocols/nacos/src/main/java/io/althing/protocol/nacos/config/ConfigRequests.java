@@ -95,7 +95,12 @@ public final class ConfigRequests {
         var namespace = configs.namespace(request.getTenant(), request.getGroup(), request.getDataId());
         configs.countRead();
         call.activity().read(NameKind.CONFIG, namespace.path());
-        return configs.find(call.caller(), namespace, client(call, request.getTag()), text(request.getTag()))
+        return configs.find(
+                        call.caller(),
+                        namespace,
+                        client(call, request.getTag()),
+                        text(request.getTag()),
+                        call.activity())
                 .thenApply(found -> found.map(file -> response(file, text(request.getTag())))
                         .orElseGet(() -> ConfigQueryResponse.buildFailResponse(
                                 ConfigQueryResponse.CONFIG_NOT_FOUND, "config data not exist")));

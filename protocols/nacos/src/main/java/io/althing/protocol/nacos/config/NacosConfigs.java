@@ -5,6 +5,7 @@ import io.althing.feature.config.service.ConfigAccess;
 import io.althing.feature.config.service.SentReleases;
 import io.althing.feature.config.state.ConfigOperation;
 import io.althing.feature.config.state.ConfigPermission;
+import io.althing.feature.config.state.EffectiveConfig;
 import io.althing.feature.config.state.model.Canary;
 import io.althing.feature.config.state.model.CanaryRule;
 import io.althing.feature.config.state.model.ConfigClient;
@@ -12,6 +13,8 @@ import io.althing.feature.config.state.model.NamespaceFile;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.feature.config.state.model.Release;
 import io.althing.feature.config.state.model.ReleaseKind;
+import io.althing.platform.activity.NameKind;
+import io.althing.platform.activity.RequestActivity;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestException;
 import io.althing.platform.read.Subscription;
@@ -144,9 +147,13 @@ public final class NacosConfigs {
 
     /// Reads a file from this member's local state. Call [#find] first, which brings that state up
     /// to date.
-    CompletableFuture<Optional<NacosConfigFile>> findHere(Caller caller, NamespaceId namespace, ConfigClient client) {
+    CompletableFuture<Optional<NacosConfigFile>> findHere(
+            Caller caller, NamespaceId namespace, ConfigClient client, RequestActivity activity) {
         return access.readChanged(caller, namespace, client)
-                .thenApply(config -> Optional.of(NacosConfigFile.of(config)))
+                .thenApply(config -> {
+                    reportInherited(namespace, config, activity);
+                    return Optional.of(NacosConfigFile.of(config));
+                })
                 .exceptionally(error -> valueIfMissing(error, Optional.empty()));
     }
 
@@ -154,18 +161,27 @@ public final class NacosConfigs {
     ///
     /// @param tag the tag that the request asks for, or empty. As in Nacos, a request with a tag
     ///     does not fall back to the file for all clients
+    /// @param activity receives the names of the namespaces that the file inherits from
     /// @return the file, or empty if there is no such file
     public CompletableFuture<Optional<NacosConfigFile>> find(
-            Caller caller, NamespaceId namespace, ConfigClient client, String tag) {
+            Caller caller, NamespaceId namespace, ConfigClient client, String tag, RequestActivity activity) {
         return access.read(caller, namespace, client, 0)
                 .thenApply(config -> {
                     if (!tag.isBlank() && config.release().kind() != ReleaseKind.CANARY) {
                         return Optional.<NacosConfigFile>empty();
                     }
                     sent.add(client, config);
+                    reportInherited(namespace, config, activity);
                     return Optional.of(NacosConfigFile.of(config));
                 })
                 .exceptionally(error -> valueIfMissing(error, Optional.empty()));
+    }
+
+    private static void reportInherited(NamespaceId requested, EffectiveConfig config, RequestActivity activity) {
+        String own = requested.path();
+        config.sourcePaths().stream()
+                .filter(path -> !path.equals(own))
+                .forEach(path -> activity.read(NameKind.CONFIG, path));
     }
 
     private static <T> T valueIfMissing(Throwable error, T value) {

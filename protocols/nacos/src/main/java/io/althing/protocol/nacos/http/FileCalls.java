@@ -73,7 +73,7 @@ record FileCalls(NacosConfigs configs, ConfigPolls polls, SearchCalls lists, Arc
             return findBeta(call, caller);
         }
         configs.countRead();
-        return configs.find(caller, call.file(configs), client(call), call.parameter("tag"))
+        return configs.find(caller, call.file(configs), client(call), call.parameter("tag"), call.activity())
                 .thenApply(found -> found.map(file -> response(call, file)).orElseGet(() -> missing(call)));
     }
 
@@ -182,6 +182,7 @@ record FileCalls(NacosConfigs configs, ConfigPolls polls, SearchCalls lists, Arc
                 client(call),
                 files,
                 waitMillis(call),
+                call.activity(),
                 changed -> NacosHttpResponse.text(200, URLEncoder.encode(String.join("", changed), UTF_8)));
     }
 

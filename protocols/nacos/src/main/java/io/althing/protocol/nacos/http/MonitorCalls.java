@@ -2,6 +2,7 @@ package io.althing.protocol.nacos.http;
 
 import com.alibaba.nacos.api.naming.pojo.Instance;
 import io.althing.feature.config.state.model.NamespaceId;
+import io.althing.platform.activity.NameKind;
 import io.althing.protocol.nacos.config.ConfigCatalog;
 import io.althing.protocol.nacos.config.NacosConfigs;
 import io.althing.protocol.nacos.naming.Naming;
@@ -35,10 +36,16 @@ record MonitorCalls(ConfigCatalog catalog, Naming naming) {
         List<String> parts = Stream.of(call.path().split("/", -1))
                 .map(part -> QueryStringDecoder.decodeComponent(part.replace("+", "%2B")))
                 .toList();
-        return naming.instancesOf(
-                        caller,
-                        service -> (parts.size() <= 4 || service.namespace().equals(parts.get(4)))
-                                && (parts.size() <= 6 || service.name().equals(parts.get(6))))
+        boolean isNamed = parts.size() > 6;
+        return naming.instancesOf(caller, service -> {
+                    boolean isWanted = (parts.size() <= 4 || service.namespace().equals(parts.get(4)))
+                            && (!isNamed || service.name().equals(parts.get(6)));
+                    if (isWanted && isNamed) {
+                        // The path has no group, so the service's whole name is known only here.
+                        call.activity().read(NameKind.SERVICE, service.registryName());
+                    }
+                    return isWanted;
+                })
                 .thenApply(all -> NacosHttpResponse.json(
                         all.stream().map(MonitorCalls::target).distinct().toList()));
     }

@@ -10,6 +10,7 @@ import io.althing.platform.activity.NameKind;
 import io.althing.platform.activity.RequestActivity;
 import io.althing.platform.activity.UseType;
 import io.althing.store.data.Bytes;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -85,6 +86,29 @@ record CommandActivity(RedisWords words) {
             request.uses(type, NameKind.REDIS_KEY, key, false);
             // The further keys of a lock's script are its queues and channels.
             type = type == UseType.HOLD ? UseType.WRITE : type;
+        }
+        if (command.name().startsWith("sort")) {
+            addOptions(request, 2);
+        } else if (command.name().startsWith("georadius")) {
+            addOptions(request, -command.arity());
+        }
+    }
+
+    /// Adds the keys that follow an option. `SORT` replaces the `*` of a pattern with each element.
+    private void addOptions(RequestActivity request, int first) {
+        for (int i = first; i < words.size() - 1; i++) {
+            switch (words.option(i)) {
+                case "store", "storedist" -> request.write(NameKind.REDIS_KEY, words.get(++i));
+                case "by", "get" -> {
+                    byte[] pattern = words.get(++i).array();
+                    IntStream.range(0, pattern.length)
+                            .filter(position -> pattern[position] == '*')
+                            .findFirst()
+                            .ifPresent(star -> request.uses(
+                                    UseType.READ, NameKind.REDIS_KEY, Bytes.wrap(Arrays.copyOf(pattern, star)), true));
+                }
+                default -> {}
+            }
         }
     }
 

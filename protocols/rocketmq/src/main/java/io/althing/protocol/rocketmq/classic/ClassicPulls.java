@@ -69,8 +69,11 @@ final class ClassicPulls {
         if (ClassicNames.groupOfRetries(topic) == null) {
             call.activity().read(NameKind.TOPIC, topic);
         }
+        // A consumer with assigned queues names its group only here, and not in its heartbeats.
+        String group = request.text("consumerGroup");
+        call.activity().read(NameKind.GROUP, group);
         int queue = request.integer("queueId");
-        GroupSession session = call.connection().groups.get(request.text("consumerGroup"));
+        GroupSession session = call.connection().groups.get(group);
         checkBroadcasting(request, session);
         var pull = new Pull(call, topic, queue, filter(request, session, topic));
         if (session != null && session.takeMove(topic, queue) instanceof Long offset) {

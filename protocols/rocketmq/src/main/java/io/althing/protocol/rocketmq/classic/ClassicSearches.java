@@ -103,6 +103,7 @@ record ClassicSearches(MessagingAccess access, BrokerAddresses addresses) {
                         "this id fits several topics: find the message by its key, or by the id of its producer");
             }
             for (String topic : topics) {
+                call.activity().read(NameKind.TOPIC, topic);
                 ClassicCall.queue(reader, topic, physical.queue());
                 reader.messages(topic, physical.queue(), physical.offset(), 1, 1).stream()
                         .filter(each -> each.position().offset() == physical.offset())

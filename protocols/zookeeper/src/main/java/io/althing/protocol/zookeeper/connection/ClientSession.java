@@ -41,6 +41,9 @@ final class ClientSession {
     /// sessions at the same interval.
     private static final long RENEWAL_PAUSE_NANOS_MAX = 1_000_000_000L;
 
+    /// How often the views of who uses what learn that a session still owns its ephemeral nodes.
+    private static final long REPORT_PAUSE_NANOS = 3_600_000_000_000L;
+
     /// The caller for creating and closing sessions. The member acts as root here, because a client
     /// can log in only after it has a session.
     static final Caller MEMBER = Caller.of(User.ROOT);
@@ -71,6 +74,7 @@ final class ClientSession {
     /// The time at which the last successful renewal was sent.
     private long renewedNanos;
 
+    private long reportedNanos;
     private boolean isRenewing;
     private boolean isEnding;
 
@@ -213,6 +217,8 @@ final class ClientSession {
         timeoutNanos = timeoutMillis * 1_000_000L;
         // A resumed session may be about to expire, so let the next check renew it.
         renewedNanos = System.nanoTime() - (request.session() == 0 ? 0 : timeoutNanos);
+        // This member may know nothing about the nodes of a resumed session.
+        reportedNanos = System.nanoTime() - (request.session() == 0 ? 0 : REPORT_PAUSE_NANOS);
         environment.connections().add(attached.session(), connection);
         connection.write(environment
                 .encoder()
@@ -308,14 +314,20 @@ final class ClientSession {
         return true;
     }
 
-    /// Returns a read that finds the session's standing. It can run on any thread.
+    /// Returns a read that finds the session's standing, and now and then reports its ephemeral nodes.
+    /// It can run on any thread.
     Function<ZnodeTree, Standing> standingCheck() {
         SessionAttachment own = attachment();
         boolean isLoggedIn = connection.credentials().isLoggedIn();
+        boolean isReported = isLoggedIn && System.nanoTime() - reportedNanos >= REPORT_PAUSE_NANOS;
+        reportedNanos = isReported ? System.nanoTime() : reportedNanos;
         return tree -> {
             var known = tree.session(own.session());
             if (known == null || !known.attachment().equals(own)) {
                 return Standing.LOST;
+            }
+            if (isReported) {
+                connection.activity().stillOwns(tree.ephemerals(own.session()));
             }
             return isLoggedIn || tree.ephemerals(own.session()).isEmpty() ? Standing.RENEWABLE : Standing.NOT_RENEWABLE;
         };

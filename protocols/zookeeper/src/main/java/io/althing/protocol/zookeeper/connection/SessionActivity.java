@@ -9,6 +9,7 @@ import io.althing.protocol.zookeeper.wire.ErrorCode;
 import io.althing.protocol.zookeeper.wire.OpCode;
 import io.althing.protocol.zookeeper.wire.Request;
 import io.althing.store.data.Bytes;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -77,6 +78,10 @@ record SessionActivity(ClientActivity client) {
     /// ephemeral nodes of its providers and consumers.
     private static final Pattern DUBBO_APPLICATION = Pattern.compile("%(?:3F|26)application%3D([\\w.-]{1,100})");
 
+    private static final Pattern SEQUENCE_NUMBER = Pattern.compile("0\\d{9}$");
+
+    private static final int REPORTED_EPHEMERALS = 1_000;
+
     // The flags of a create request.
     private static final int EPHEMERAL = 1;
     private static final int PERSISTENT_SEQUENTIAL = 2;
@@ -100,6 +105,22 @@ record SessionActivity(ClientActivity client) {
             activity.refuse(nameOf(error));
         } else {
             activity.fail(nameOf(error));
+        }
+    }
+
+    /// Reports the ephemeral nodes that the session still owns. A provider creates its node only once,
+    /// so without this, it would seem to have stopped using the node a day later.
+    void stillOwns(List<String> paths) {
+        if (!paths.isEmpty()) {
+            RequestActivity activity = client.begin("session");
+            for (String path : paths.subList(0, Math.min(paths.size(), REPORTED_EPHEMERALS))) {
+                // A node does not store whether it is sequential, so this goes by its name.
+                if (SEQUENCE_NUMBER.matcher(path).find()) {
+                    addCreation(activity, path, EPHEMERAL_SEQUENTIAL, true);
+                }
+                addCreation(activity, path, EPHEMERAL, true);
+            }
+            activity.end();
         }
     }
 

@@ -240,6 +240,10 @@ final class ConfigWatch implements StreamObserver<WatchConfigRequest> {
             watched.revision = config == null ? 0 : config.revision();
             ConfigClient described = client;
             reportFollowing(watched, watched.id.path());
+            if (config != null) {
+                // A client that resumes with the current version gets no response, but follows the sources too.
+                config.sourcePaths().forEach(path -> reportFollowing(watched, path));
+            }
             watched.subscription = access.subscribe(
                     caller,
                     watched.id,

@@ -8,6 +8,9 @@ import io.althing.feature.config.state.model.ConfigClient;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.format.json.JsonTrees;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.activity.ClientId;
+import io.althing.platform.activity.NameKind;
+import io.althing.platform.activity.RequestActivity;
 import io.althing.platform.authentication.TokenCallers;
 import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.HttpExchange;
@@ -27,7 +30,9 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /// Serves the HTTP API of a Spring Cloud Config server, `GET
@@ -119,7 +124,11 @@ public final class SpringCloudConfig {
             return;
         }
         var client = new ConfigClient("", exchange.client().address(), "", Collections.emptySortedSet());
-        Background.logFailure(read(caller, namespaces, client)
+        if (!request.headers().contains(ClientId.APPLICATION_HEADER)) {
+            // The last name has the highest priority, so it is the client's own.
+            exchange.activity().application(query.names.isEmpty() ? null : query.names.getLast());
+        }
+        Background.logFailure(read(caller, namespaces, client, exchange.activity())
                 .thenApply(sources -> JsonTrees.write(json(query, sources)))
                 .whenComplete((body, failure) -> {
                     if (failure == null) {
@@ -138,13 +147,24 @@ public final class SpringCloudConfig {
     }
 
     private CompletableFuture<List<EffectiveConfig>> read(
-            Caller caller, List<NamespaceId> namespaces, ConfigClient client) {
+            Caller caller, List<NamespaceId> namespaces, ConfigClient client, RequestActivity activity) {
+        // Several namespaces can inherit from the same one, which still counts as one read.
+        Set<String> used = ConcurrentHashMap.newKeySet();
         var reads = namespaces.stream()
                 .map(id -> access.read(caller, id, client, 0)
+                        .whenComplete((config, failure) -> {
+                            if (failure == null) {
+                                used.add(id.path());
+                                used.addAll(config.sourcePaths());
+                            } else if (RequestErrors.of(failure).kind() == ErrorKind.NOT_FOUND) {
+                                used.add(id.path());
+                            }
+                        })
                         .thenApply(Optional::of)
                         .exceptionally(failure -> absent(id, RequestErrors.of(failure))))
                 .toList();
         return CompletableFuture.allOf(reads.toArray(CompletableFuture[]::new))
+                .thenRun(() -> used.forEach(path -> activity.read(NameKind.CONFIG, path)))
                 .thenApply(_ ->
                         reads.stream().flatMap(each -> each.join().stream()).toList());
     }
