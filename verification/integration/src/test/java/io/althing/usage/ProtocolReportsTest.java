@@ -233,7 +233,8 @@ class ProtocolReportsTest {
     @Test
     void theRenewalOfALeaseHoldsItsKeys() throws Exception {
         try (Client etcd = Client.builder().endpoints(cluster.endpoint(0)).build()) {
-            long lease = etcd.getLeaseClient().grant(600).get().getID();
+            // With a shorter TTL, only a sample of the renewals is reported.
+            long lease = etcd.getLeaseClient().grant(3_600).get().getID();
             var key = ByteSequence.from("providers/1", UTF_8);
             etcd.getKVClient()
                     .put(key, key, PutOption.builder().withLeaseId(lease).build())
@@ -318,9 +319,11 @@ class ProtocolReportsTest {
         String parent = publishWithParent(ConfigName.of("till", "application"));
         String known = URLEncoder.encode("[{\"namespaceName\":\"application\",\"notificationId\":-1}]", UTF_8);
 
-        send(request("apollo", "/notifications/v2?appId=till&cluster=east&notifications=" + known, "till"));
+        send(request(
+                "apollo", "/notifications/v2?appId=till&cluster=east&dataCenter=north&notifications=" + known, "till"));
 
-        for (String path : List.of("default/till/default/default/application", parent)) {
+        for (String path :
+                List.of("default/till/default/north/application", "default/till/default/default/application", parent)) {
             assertThat(rows("config", path)).as(path).anyMatch(use -> use.getType() == NameUse.Type.FOLLOW);
         }
     }

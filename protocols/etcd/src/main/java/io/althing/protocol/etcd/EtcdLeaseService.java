@@ -40,9 +40,10 @@ public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
     private final Member member;
     private final ArrivalOrder order;
     private final EtcdResponses responses;
-    private final RenewedKeys renewedKeys = new RenewedKeys();
+    private final RenewedKeys renewedKeys;
 
-    EtcdLeaseService(Member member, ArrivalOrder order) {
+    EtcdLeaseService(Member member, ArrivalOrder order, RenewedKeys renewedKeys) {
+        this.renewedKeys = renewedKeys;
         this.order = order;
         this.member = member;
         this.responses = new EtcdResponses(member);

@@ -43,7 +43,8 @@ public final class EtcdProtocol implements Protocol {
         EtcdLockQueues lockQueues = new EtcdLockQueues(member, context.waitingCalls(), context.revocations());
         List<ServerServiceDefinition> services = List.of(
                 new KvService(context, options).definition(),
-                new EtcdLeaseService(member, context.arrivalOrder()).definition(),
+                new EtcdLeaseService(member, context.arrivalOrder(), new RenewedKeys(member, context.cacheFirstReads()))
+                        .definition(),
                 new WatchService(context, options).definition(),
                 ServerInterceptors.intercept(
                         new ClusterService(member, Addresses.of(context), options, InstantSource.system()),

@@ -7,7 +7,7 @@ import io.althing.feature.coordination.state.CoordinationModule;
 import io.althing.feature.coordination.state.CoordinationQueries;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
-import io.althing.platform.activity.RequestActivity;
+import io.althing.platform.activity.ClientActivity;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.error.RequestException;
 import io.althing.platform.read.ArrivalOrder;
@@ -33,7 +33,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
     private final Caller caller;
     private final EtcdResponses responses;
     private final RenewedKeys renewedKeys;
-    private final RequestActivity activity = UsageInterceptor.currentActivity();
+    private final ClientActivity client = UsageInterceptor.currentActivity().client();
     private final ServerCallStreamObserver<LeaseKeepAliveResponse> out;
 
     @GuardedBy("this")
@@ -112,17 +112,16 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
         member.keepAlive(renewal.visibleId(), outcome -> {
             switch (outcome) {
                 // The responses are a sequence of their own, so that they do not wait for later requests.
-                case Outcome.Answered<Long>(var ttlSeconds) ->
+                case Outcome.Answered<Long>(var ttlSeconds) -> {
                     order.afterRead(out, caller, () -> renewed(renewal, ttlSeconds), this::respond, this::fail);
+                    renewedKeys.report(caller, client, renewal.visibleId(), ttlSeconds);
+                }
                 case Outcome.Unavailable<Long> unavailable -> fail(RequestErrors.explained(unavailable));
             }
         });
     }
 
     private LeaseKeepAliveResponse renewed(Renewal renewal, long ttlSeconds) {
-        if (ttlSeconds > 0) {
-            renewedKeys.report(member.store(), renewal.visibleId(), activity);
-        }
         return NewerFields.renewed(
                 LeaseKeepAliveResponse.newBuilder()
                         .setHeader(responses.header(renewal.revision()))

@@ -1,47 +1,50 @@
 package io.althing.protocol.etcd;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.althing.node.Member;
+import io.althing.platform.activity.ClientActivity;
 import io.althing.platform.activity.RequestActivity;
+import io.althing.platform.concurrent.Background;
+import io.althing.platform.read.CacheFirstReads;
+import io.althing.platform.scope.WorkScope;
 import io.althing.protocol.etcd.message.EtcdNames;
-import io.althing.store.StoreView;
-import java.time.Duration;
-import java.util.HashSet;
-import java.util.Set;
+import io.althing.store.auth.Caller;
+import java.util.concurrent.ThreadLocalRandom;
 
 /// Reports the keys of renewed leases to the views of who uses what. A provider writes its key only
 /// once, so without this, it would seem to have stopped using the key a day later.
 ///
-/// Reading the keys costs more than the renewal, so each lease is reported about once an hour.
-/// Thread-safe.
-final class RenewedKeys {
-    private static final long PERIOD_NANOS = Duration.ofHours(1).toNanos();
-
-    /// A member with more leases begins the next period earlier.
-    private static final int REMEMBERED_LEASES = 20_000;
+/// Reading the keys costs more than the renewal, so only a random sample of the renewals is
+/// reported. That needs no memory for each lease.
+record RenewedKeys(Member member, CacheFirstReads reads) {
+    /// A renewal is reported with a probability of its TTL divided by this period. A lease is renewed
+    /// at least once per TTL, so the chance that a whole day has no report is below 1 in 10 billion.
+    private static final long PERIOD_SECONDS = 3_600;
 
     private static final int REPORTED_KEYS = 100;
 
-    @GuardedBy("this")
-    private final Set<Long> reported = new HashSet<>();
+    private static final String OPERATION = "etcdserverpb.Lease/LeaseKeepAlive";
 
-    @GuardedBy("this")
-    private long periodBeganNanos = System.nanoTime();
-
-    /// Reports that a client has renewed a lease. May block.
-    void report(StoreView store, long lease, RequestActivity activity) {
-        if (isFirstInPeriod(lease)) {
-            store.leaseKeys(lease).stream()
-                    .limit(REPORTED_KEYS)
-                    .forEach(key -> EtcdNames.reportRenewal(key, lease, activity));
+    /// Reports a renewal in the background, in the caller's turn. The report is a request of its own,
+    /// because many clients close their stream after one renewal. It is left out if the read fails.
+    void report(Caller caller, ClientActivity client, long lease, long ttlSeconds) {
+        if (ThreadLocalRandom.current().nextLong(PERIOD_SECONDS) >= ttlSeconds) {
+            return;
         }
-    }
-
-    private synchronized boolean isFirstInPeriod(long lease) {
-        long now = System.nanoTime();
-        if (now - periodBeganNanos >= PERIOD_NANOS || reported.size() >= REMEMBERED_LEASES) {
-            reported.clear();
-            periodBeganNanos = now;
-        }
-        return reported.add(lease);
+        RequestActivity activity = client.beginAnonymous("etcd", OPERATION);
+        activity.user(caller);
+        activity.waits();
+        WorkScope scope = WorkScope.ofRequest(OPERATION);
+        scope.enter(() -> Background.logFailure(reads.readOnReader(
+                        caller, () -> member.store().leaseKeys(lease))
+                .handle((keys, failure) -> {
+                    if (failure == null && !keys.isEmpty()) {
+                        keys.stream()
+                                .limit(REPORTED_KEYS)
+                                .forEach(key -> EtcdNames.reportRenewal(key, lease, activity));
+                        activity.end();
+                    }
+                    scope.close();
+                    return null;
+                })));
     }
 }

@@ -252,7 +252,7 @@ public final class ConfigReader {
 
     /// Returns the namespace in each cluster in which a client looks for it, in the order of
     /// preference.
-    private static List<NamespaceId> clusters(NamespaceId id, String zone) {
+    public static List<NamespaceId> clusters(NamespaceId id, String zone) {
         var clusters = new LinkedHashSet<String>();
         clusters.add(id.cluster());
         if (NamespaceId.isName(zone)) {

@@ -174,10 +174,9 @@ public final class NotificationRoutes {
             for (Interest interest : readable) {
                 ConfigLookup lookup =
                         reader.lookup(interest.id(), interest.client().zone());
-                for (NamespaceId level : lookup.levels()) {
-                    followed.add(level);
-                    followed.add(level.inCluster(NamespaceId.DEFAULT));
-                }
+                lookup.levels()
+                        .forEach(level -> followed.addAll(
+                                ConfigReader.clusters(level, interest.client().zone())));
                 long changed = lookup.revision();
                 // After a promotion with loss, the client may have a release that this cluster has never seen.
                 long revision = changed > 0 || interest.known() > 0 ? Math.max(changed, lostRevision) : changed;

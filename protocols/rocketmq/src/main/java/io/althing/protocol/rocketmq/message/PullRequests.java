@@ -75,8 +75,10 @@ public final class PullRequests {
         void start() {
             activity.client().application(request.getGroup().getName());
             activity.polls(NameKind.TOPIC, Bytes.utf8(topic), false);
-            if (!request.getGroup().getName().isEmpty()) {
+            try {
                 activity.polls(NameKind.GROUP, ResourceNames.group(request.getGroup()), false);
+            } catch (StatusException _) {
+                // A pull needs no valid group.
             }
             long waitMillis = Math.clamp(WireTimes.millis(request.getLongPollingTimeout()), 0, POLLING_MILLIS_MAX);
             Background.logFailure(access.read(client.caller(), MessagingAccess.toRead(topic), this::page)

@@ -5,6 +5,7 @@ import io.althing.feature.zookeeper.state.ZnodeTree;
 import io.althing.feature.zookeeper.state.ZooKeeperError;
 import io.althing.feature.zookeeper.state.ZooKeeperRequest;
 import io.althing.feature.zookeeper.state.ZooKeeperResponse;
+import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.grpc.LeaseRules;
 import io.althing.protocol.zookeeper.wire.ConnectRequest;
 import io.althing.protocol.zookeeper.wire.Request;
@@ -61,6 +62,7 @@ final class ClientSession {
     private final ConnectionEnvironment environment;
     private final SessionConnection connection;
     private final String client;
+    private final SessionActivity activity;
     private @Nullable SessionAttachment attachment;
 
     /// Whether the client accepts a read-only connection.
@@ -85,10 +87,15 @@ final class ClientSession {
     /// true.
     private long overdueNanos;
 
-    ClientSession(ConnectionEnvironment environment, SessionConnection connection, String client) {
+    ClientSession(ConnectionEnvironment environment, SessionConnection connection, ClientConnection client) {
         this.environment = environment;
         this.connection = connection;
-        this.client = client;
+        this.client = client.address();
+        this.activity = new SessionActivity(client.activity());
+    }
+
+    SessionActivity activity() {
+        return activity;
     }
 
     void recordActivity() {
@@ -314,20 +321,14 @@ final class ClientSession {
         return true;
     }
 
-    /// Returns a read that finds the session's standing, and now and then reports its ephemeral nodes.
-    /// It can run on any thread.
+    /// Returns a read that finds the session's standing. It can run on any thread.
     Function<ZnodeTree, Standing> standingCheck() {
         SessionAttachment own = attachment();
         boolean isLoggedIn = connection.credentials().isLoggedIn();
-        boolean isReported = isLoggedIn && System.nanoTime() - reportedNanos >= REPORT_PAUSE_NANOS;
-        reportedNanos = isReported ? System.nanoTime() : reportedNanos;
         return tree -> {
             var known = tree.session(own.session());
             if (known == null || !known.attachment().equals(own)) {
                 return Standing.LOST;
-            }
-            if (isReported) {
-                connection.activity().stillOwns(tree.ephemerals(own.session()));
             }
             return isLoggedIn || tree.ephemerals(own.session()).isEmpty() ? Standing.RENEWABLE : Standing.NOT_RENEWABLE;
         };
@@ -355,6 +356,14 @@ final class ClientSession {
             isOverdue = false;
             renewedNanos = sentNanos;
         }
+    }
+
+    /// Returns whether the session's ephemeral nodes must be reported now. If so, the caller must do that.
+    boolean takeReport(long now) {
+        boolean isDue = now - reportedNanos >= REPORT_PAUSE_NANOS
+                && connection.credentials().isLoggedIn();
+        reportedNanos = isDue ? now : reportedNanos;
+        return isDue;
     }
 
     void disconnected() {

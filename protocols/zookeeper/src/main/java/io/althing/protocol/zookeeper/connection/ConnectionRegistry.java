@@ -31,6 +31,9 @@ public final class ConnectionRegistry implements AutoCloseable {
 
     private static final int RENEWED_TOGETHER_MAX = 1_000;
 
+    /// Keeps the reports from filling the queue of reads when many sessions move to this member.
+    private static final int REPORTS_AT_ONCE = 16;
+
     private final Member member;
     private final CacheFirstReads reads;
     private final ClientEventLoop eventLoop;
@@ -38,6 +41,8 @@ public final class ConnectionRegistry implements AutoCloseable {
 
     /// The sessions whose connections have just closed, and that wait for their last renewal.
     private final List<LastRenewal> lastRenewals = new ArrayList<>();
+
+    private int runningReports;
 
     private volatile @Nullable ScheduledFuture<?> checks;
 
@@ -109,18 +114,34 @@ public final class ConnectionRegistry implements AutoCloseable {
         member.keepAlive(sessions, outcome -> eventLoop.execute(() -> renewed(due, now, outcome)));
     }
 
-    private static void renewed(List<SessionConnection> due, long sentNanos, Outcome<List<Long>> outcome) {
+    private void renewed(List<SessionConnection> due, long sentNanos, Outcome<List<Long>> outcome) {
         for (int i = 0; i < due.size(); i++) {
             var connection = due.get(i);
             if (outcome instanceof Outcome.Answered<List<Long>>(var ttlSeconds)) {
                 connection.session().renewalEnded(sentNanos, true);
                 if (ttlSeconds.get(i) == 0) {
                     connection.close();
+                } else if (runningReports < REPORTS_AT_ONCE
+                        && connection.session().takeReport(sentNanos)) {
+                    reportEphemerals(connection);
                 }
             } else {
                 connection.session().renewalEnded(sentNanos, false);
             }
         }
+    }
+
+    /// Tells the views of who uses what about a session's ephemeral nodes. They can be many, so the
+    /// read runs apart from the renewals, in the turn of the session's user. If it fails, the next
+    /// report follows an hour later.
+    private void reportEphemerals(SessionConnection connection) {
+        long session = connection.session().id();
+        runningReports++;
+        var paths = reads.readOnReader(
+                connection.credentials().chargedCaller(),
+                () -> new ZnodeTree(member.store().keys(ZooKeeperModule.NUMBER)).ephemerals(session));
+        Background.logFailure(paths.thenAccept(connection.session().activity()::stillOwns)
+                .handleAsync((_, _) -> runningReports--, eventLoop));
     }
 
     /// Renews a session whose connection has closed, unless the check forbids that. Sessions whose

@@ -78,7 +78,7 @@ record SessionActivity(ClientActivity client) {
     /// ephemeral nodes of its providers and consumers.
     private static final Pattern DUBBO_APPLICATION = Pattern.compile("%(?:3F|26)application%3D([\\w.-]{1,100})");
 
-    private static final Pattern SEQUENCE_NUMBER = Pattern.compile("0\\d{9}$");
+    private static final Pattern SEQUENCE_NUMBER = Pattern.compile("(?<!\\d)0\\d{9}$");
 
     private static final int REPORTED_EPHEMERALS = 1_000;
 
@@ -115,10 +115,8 @@ record SessionActivity(ClientActivity client) {
             RequestActivity activity = client.begin("session");
             for (String path : paths.subList(0, Math.min(paths.size(), REPORTED_EPHEMERALS))) {
                 // A node does not store whether it is sequential, so this goes by its name.
-                if (SEQUENCE_NUMBER.matcher(path).find()) {
-                    addCreation(activity, path, EPHEMERAL_SEQUENTIAL, true);
-                }
-                addCreation(activity, path, EPHEMERAL, true);
+                addCreation(
+                        activity, path, SEQUENCE_NUMBER.matcher(path).find() ? EPHEMERAL_SEQUENTIAL : EPHEMERAL, true);
             }
             activity.end();
         }

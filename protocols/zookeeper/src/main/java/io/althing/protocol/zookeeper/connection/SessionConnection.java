@@ -87,7 +87,7 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
         this.client = client;
         this.throttle = new RequestThrottle(environment, this, channel, client.meter(), credentials);
         this.logins = new LoginRequests(environment, this, channel, client, credentials);
-        this.session = new ClientSession(environment, this, client.address());
+        this.session = new ClientSession(environment, this, client);
         environment.traffic().opened(channel);
         ClientEventLoop.scheduleWhileOpen(channel, this::closeWithoutSession, ClientSession.CONNECT_SECONDS_MAX);
     }
@@ -351,7 +351,7 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
     void closeUnserved() {
         if (!isClosed) {
             environment.counts().unavailable();
-            activity().unserved();
+            new SessionActivity(client.activity()).unserved();
             environment.traffic().count(TrafficCounts.Event.CONNECTION_DROP_COUNT, 1);
             environment
                     .traffic()
@@ -371,10 +371,6 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
         return channel.isActive() && !isClosed;
     }
 
-    SessionActivity activity() {
-        return new SessionActivity(client.activity());
-    }
-
     /// Sends the response to a request, and records its latency.
     ///
     /// @param zxid the zxid of the change that the request made, or 0 if it made no change
@@ -382,7 +378,7 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
         if (response.error() == ZooKeeperError.NO_AUTH.code()) {
             client.refused("zookeeper opcode " + request.type());
         }
-        activity().answered(request, response.error());
+        new SessionActivity(client.activity()).answered(request, response.error());
         long shown = zxid == 0 ? treeReads.zxid() : zxid;
         environment.traffic().responded(response, isOpen());
         write(environment.encoder().response(request.xid(), shown, response));
