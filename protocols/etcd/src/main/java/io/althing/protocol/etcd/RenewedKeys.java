@@ -8,6 +8,9 @@ import io.althing.platform.read.CacheFirstReads;
 import io.althing.platform.scope.WorkScope;
 import io.althing.protocol.etcd.message.EtcdNames;
 import io.althing.store.auth.Caller;
+import io.althing.store.data.Bytes;
+import java.util.List;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 
 /// Reports the keys of renewed leases to the views of who uses what. A provider writes its key only
@@ -34,17 +37,20 @@ record RenewedKeys(Member member, CacheFirstReads reads) {
         activity.user(caller);
         activity.waits();
         WorkScope scope = WorkScope.ofRequest(OPERATION);
-        scope.enter(() -> Background.logFailure(reads.readOnReader(
-                        caller, () -> member.store().leaseKeys(lease))
-                .handle((keys, failure) -> {
-                    if (failure == null && !keys.isEmpty()) {
-                        keys.stream()
-                                .limit(REPORTED_KEYS)
-                                .forEach(key -> EtcdNames.reportRenewal(key, lease, activity));
-                        activity.end();
-                    }
-                    scope.close();
-                    return null;
-                })));
+        try (var _ = scope.begin()) {
+            var keys = reads.readOnReader(caller, () -> member.store().leaseKeys(lease));
+            var reported = keys.thenAccept(found -> reportKeys(found, lease, activity));
+            Background.logFailure(reported.exceptionally(_ -> null).thenRun(scope::close));
+        } catch (RejectedExecutionException _) {
+            // The member is stopping.
+            scope.close();
+        }
+    }
+
+    private static void reportKeys(List<Bytes> keys, long lease, RequestActivity activity) {
+        keys.stream().limit(REPORTED_KEYS).forEach(key -> EtcdNames.reportRenewal(key, lease, activity));
+        if (!keys.isEmpty()) {
+            activity.end();
+        }
     }
 }

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -136,12 +137,17 @@ public final class ConnectionRegistry implements AutoCloseable {
     /// report follows an hour later.
     private void reportEphemerals(SessionConnection connection) {
         long session = connection.session().id();
-        runningReports++;
-        var paths = reads.readOnReader(
-                connection.credentials().chargedCaller(),
-                () -> new ZnodeTree(member.store().keys(ZooKeeperModule.NUMBER)).ephemerals(session));
-        Background.logFailure(paths.thenAccept(connection.session().activity()::stillOwns)
-                .handleAsync((_, _) -> runningReports--, eventLoop));
+        try {
+            var paths = reads.readOnReader(
+                    connection.credentials().chargedCaller(),
+                    () -> new ZnodeTree(member.store().keys(ZooKeeperModule.NUMBER)).ephemerals(session));
+            runningReports++;
+            var reported = paths.thenAccept(connection.session().activity()::stillOwns);
+            // This fails only if the event loop has stopped.
+            var _ = reported.handleAsync((_, _) -> runningReports--, eventLoop);
+        } catch (RejectedExecutionException _) {
+            // The member is stopping.
+        }
     }
 
     /// Renews a session whose connection has closed, unless the check forbids that. Sessions whose
