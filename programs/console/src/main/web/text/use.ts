@@ -39,7 +39,9 @@ export const useEn = {
   'use.byPrefix': 'as part of {prefix}',
   'use.maybe': 'perhaps: it uses many names in {prefix}',
   'use.perhaps': 'perhaps',
-  'use.none': 'No client has used it in the recorded time, apart from your own console.',
+  'use.none':
+    'No use is recorded, apart from your own console. The record leaves out what a Redis script uses without ' +
+    'declaring it, and instances that only a session or a health check keeps alive.',
   'use.noneVisible': 'No use is visible to you. Your permissions can hide the clients of other users.',
   'use.noneKnown': 'No use is known, but the record is incomplete. There may be some.',
   'use.silent': 'Incomplete: the clients of the member {name} are missing ({why}).',
@@ -127,7 +129,8 @@ export const useZh: Record<keyof typeof useEn, string> = {
   'use.byPrefix': '包含在 {prefix} 中',
   'use.maybe': '可能：它使用了 {prefix} 下的许多名称',
   'use.perhaps': '可能',
-  'use.none': '在有记录的时间内，除你自己的控制台外，没有客户端使用过它。',
+  'use.none':
+    '除你自己的控制台外，没有使用记录。Redis 脚本未声明就使用的名称，以及仅靠会话或健康检查保持存活的实例，不在记录之内。',
   'use.noneVisible': '没有你可见的使用记录。受权限限制，其他用户的客户端可能不会显示。',
   'use.noneKnown': '未发现使用记录，但记录不完整，仍可能有客户端在使用。',
   'use.silent': '不完整：缺少成员 {name} 的客户端（{why}）。',

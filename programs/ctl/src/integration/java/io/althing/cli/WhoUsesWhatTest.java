@@ -326,6 +326,13 @@ class WhoUsesWhatTest {
 
             assertThat(out(writer, "use key shop/unused")).startsWith("no client has used it");
             assertThat(out(root, "use key unused/ --prefix")).startsWith("no client has used it");
+            for (String kind : List.of("redis-key", "redis-channel", "service")) {
+                Ran ran = root.run("use", kind, "unused");
+                assertThat(ran.out())
+                        .as("some uses of a %s are not recorded", kind)
+                        .startsWith("no use is recorded");
+                assertThat(ran.err()).as(kind).contains("the record leaves out");
+            }
 
             assertThat(writer.run("del", "shop/unused/", "--prefix", "--yes").err())
                     .contains("your permissions can hide");

@@ -41,6 +41,12 @@ public final class UseCommand extends CtlCommand {
     /// The kinds whose names look alike, and in which other protocols keep their locks.
     private static final List<String> KEY_KINDS = List.of("key", "znode", "consul-key", "redis-key", "stack");
 
+    /// The uses that members do not record. For these kinds, an empty answer does not prove that a name is unused.
+    private static final Map<String, String> UNRECORDED_USES = Map.of(
+            "redis-key", "the keys that a script uses without declaring them",
+            "redis-channel", "the messages that a script publishes",
+            "service", "instances that only a session or a health check keeps alive; see `ctl services show`");
+
     private final Argument<String> kind = parameter(
             "KIND",
             "key, znode, consul-key, redis-key, redis-channel, service, config, topic, group, lock, counter, database,"
@@ -203,11 +209,14 @@ public final class UseCommand extends CtlCommand {
                 .with("host", claim.getClient().getHost());
     }
 
-    private static String describeNoUse(ActivityUseResponse view) {
+    private String describeNoUse(ActivityUseResponse view) {
         if (!view.getCoverage().getIsComplete()) {
             return "no use is known";
         }
-        return view.getIsRestricted() ? "no use is visible to you" : "no client has used it";
+        if (view.getIsRestricted()) {
+            return "no use is visible to you";
+        }
+        return UNRECORDED_USES.containsKey(kind.get()) ? "no use is recorded" : "no client has used it";
     }
 
     private void print(ActivityUseResponse view, List<Json> claims) {
@@ -230,6 +239,9 @@ public final class UseCommand extends CtlCommand {
         } else if (claims.isEmpty()) {
             commonOptions.print(describeNoUse(view) + (since.get().isEmpty() ? "" : " in this period") + "; "
                     + ViewText.reach(coverage));
+            if (UNRECORDED_USES.containsKey(kind.get())) {
+                commonOptions.printNote("the record leaves out " + UNRECORDED_USES.get(kind.get()));
+            }
             return;
         }
         if (!claims.isEmpty()) {
