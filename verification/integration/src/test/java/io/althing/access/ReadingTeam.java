@@ -36,6 +36,8 @@ final class ReadingTeam {
                     // The age of an instance is 0, and so is left out, until the member has sampled its revision.
                     "(),\"ageMillis\":\"\\d+\"",
                     "(per-second\"),\"used\":\"\\d+\"",
+                    // Each entry of a ZIP file has the time of the export, in its header and in the directory.
+                    "(?s)(PK\\x03\\x04.{6}|PK\\x01\\x02.{8}).{4}",
                     // The number of scheduled messages is a total of the cluster.
                     "(),\"scheduledMessages\":[^,}]+",
                     // The last zxid is a total of the tree. Each response of ZooKeeper has it in its header.

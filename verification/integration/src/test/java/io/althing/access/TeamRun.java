@@ -148,6 +148,8 @@ final class TeamRun {
 
     private static SecuredCluster startCluster(List<String> moreFlags) throws IOException {
         var flags = new ArrayList<>(List.of("--auth-token-ttl=3600", "--unsafe-no-fsync=true"));
+        // The script leaves a session with an ephemeral node behind. Its expiry would look like an effect of a team.
+        flags.add("--zookeeper-max-session-timeout=1h");
         flags.addAll(moreFlags);
         return new SecuredCluster(flags.toArray(String[]::new));
     }

@@ -41,14 +41,15 @@ final class ZooKeeperWire implements Wire.WithEvents {
         return Wire.named("opcode " + opCode(request), routes);
     }
 
-    /// Opens a session and logs in, unless the client has one.
+    /// Opens a session and logs in, unless the client has one. The session asks for a timeout of an
+    /// hour, which the member shortens to its maximum.
     Socket connect(Client client) throws IOException {
         if (!sockets.containsKey(client)) {
             var socket = new Socket("127.0.0.1", port);
             socket.setSoTimeout(60_000);
             socket.setTcpNoDelay(true);
             sockets.put(client, socket);
-            exchange(socket, "0 0L 40000 0L 0123456789abcdef false");
+            exchange(socket, "0 0L 3600000 0L 0123456789abcdef false");
             if (client != Client.ANONYMOUS) {
                 send("AUTH 0 digest " + client.user + ":" + Client.PASSWORD, client);
             }
