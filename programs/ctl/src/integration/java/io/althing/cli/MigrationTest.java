@@ -190,10 +190,13 @@ class MigrationTest {
             Path files = zooKeeper.copyFiles(folder.resolve("copy"));
             assertThat(refusal("zookeeper " + Files.createDirectory(folder.resolve("empty"))))
                     .contains("no snapshot", "nothing was written");
+            Path noLogs = Files.createDirectory(folder.resolve("no-logs"));
+            assertThat(partly("zookeeper " + files + " --dry-run --log-dir " + noLogs))
+                    .contains("does not carry over: changes after the snapshot", "--log-dir");
             assertThat(partly("zookeeper " + files))
                     .contains("ephemeral nodes (5: /locks/n-", "are equal")
                     .doesNotContain("wrote 0");
-            assertThat(partly("zookeeper " + files)).contains("wrote 0 items");
+            assertThat(partly("zookeeper " + files)).contains("wrote 0 items").doesNotContain("--log-dir");
 
             zooKeeper.client().delete("/app/late", -1);
             Path later = zooKeeper.copyFiles(folder.resolve("later"));

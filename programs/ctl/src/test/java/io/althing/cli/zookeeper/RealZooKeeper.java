@@ -5,14 +5,19 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.jute.OutputArchive;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
+import org.apache.zookeeper.server.DataTree;
 import org.apache.zookeeper.server.NIOServerCnxnFactory;
 import org.apache.zookeeper.server.ZooKeeperServer;
+import org.apache.zookeeper.server.persistence.FileSnap;
+import org.apache.zookeeper.server.persistence.Util;
 
 /// A ZooKeeper server in this process, with one client.
 public final class RealZooKeeper implements AutoCloseable {
@@ -47,6 +52,23 @@ public final class RealZooKeeper implements AutoCloseable {
 
     public void takeSnapshot() throws IOException {
         server.takeSnapshot();
+    }
+
+    /// Writes a snapshot as a busy server does, which goes on serving meanwhile. A snapshot gets
+    /// its zxid first, then its table of ACLs, and then its nodes.
+    public void takeFuzzySnapshot(Runnable beforeAcls, Runnable beforeNodes) throws IOException {
+        DataTree tree = server.getZKDatabase().getDataTree();
+        Path file = directory.resolve("version-2").resolve(Util.makeSnapshotName(tree.lastProcessedZxid));
+        var changing = new DataTree() {
+            @Override
+            public void serialize(OutputArchive archive, String tag) throws IOException {
+                beforeAcls.run();
+                tree.serializeAcls(archive);
+                beforeNodes.run();
+                tree.serializeNodes(archive);
+            }
+        };
+        new FileSnap(file.getParent().toFile()).serialize(changing, Map.of(), file.toFile(), false);
     }
 
     /// Creates nodes of all kinds, with several changes of data, ACLs and children.

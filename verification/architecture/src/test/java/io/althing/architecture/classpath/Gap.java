@@ -50,7 +50,8 @@ record Gap(String from, List<String> to, String reason) {
             of(
                     "cli.",
                     "migrate.zookeeper.Ensemble migrate.zookeeper.TreeFeed migrate.zookeeper.TreeWrites"
-                            + " migrate.zookeeper.ZooKeeperSource migrate.zookeeper.ZooKeeperDataDirectory",
+                            + " migrate.zookeeper.ZooKeeperSource migrate.zookeeper.ZooKeeperDataDirectory"
+                            + " migrate.zookeeper.RecoveringTree",
                     "org.apache.zookeeper. org.apache.jute.",
                     "the launcher runs `migrate`, `zk import` and `zk verify` with althing.jar"),
             of(

@@ -212,7 +212,7 @@ class ZooKeeperMigrationDifferentialTest {
     }
 
     /// Copies the directory of a killed server. The expected tree is the one that ZooKeeper has when
-    /// it has restarted from the same files, and the session with the ephemeral nodes has ended.
+    /// it has restarted from the same logs, and the session with the ephemeral nodes has ended.
     private List<Difference> copyDirectory(Case generated, String compression) throws Exception {
         Path home = Files.createTempDirectory(folder, "case");
         try (PeerServers old = startZooKeeper(home, compression);
@@ -232,6 +232,7 @@ class ZooKeeperMigrationDifferentialTest {
             String command = "from zookeeper " + (compression.isEmpty() ? data : separateLogs(data));
             String output = ctl.run(3, command);
             ctl.run(3, command + " --compare");
+            keepOnlyTheEmptySnapshot(data);
             old.restart(0);
             old.awaitServing();
             Map<String, Node> stopped;
@@ -269,6 +270,18 @@ class ZooKeeperMigrationDifferentialTest {
             }
         });
         return nodes;
+    }
+
+    /// Makes ZooKeeper replay all its logs. From a snapshot that it wrote during changes, it can
+    /// restore a wrong tree, or fail to start (ZOOKEEPER-4689).
+    private static void keepOnlyTheEmptySnapshot(Path data) throws IOException {
+        try (Stream<Path> files = Files.list(data.resolve("version-2"))) {
+            for (Path file : files.toList()) {
+                if (file.getFileName().toString().matches("snapshot\\.[^0].*")) {
+                    Files.delete(file);
+                }
+            }
+        }
     }
 
     /// Copies the snapshots and the logs to two folders, and returns the arguments that name them.

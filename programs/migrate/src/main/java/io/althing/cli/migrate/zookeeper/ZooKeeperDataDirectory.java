@@ -7,14 +7,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.zookeeper.data.Stat;
 import org.apache.zookeeper.server.DataNode;
-import org.apache.zookeeper.server.DataTree;
 import org.apache.zookeeper.server.EphemeralType;
 import org.apache.zookeeper.server.persistence.FileSnap;
 import org.apache.zookeeper.server.persistence.FileTxnLog;
@@ -26,7 +24,8 @@ import org.apache.zookeeper.txn.TxnHeader;
 /// directory. The tree must fit into memory, as it does in ZooKeeper.
 ///
 /// @param zxid the id of the last transaction in the tree
-record ZooKeeperDataDirectory(Path directory, DataTree tree, long zxid) {
+/// @param hasLogs whether there was a transaction log. Without one, the tree is only as new as its snapshot.
+record ZooKeeperDataDirectory(Path directory, RecoveringTree tree, long zxid, boolean hasLogs) {
     /// The subfolder of a data directory in which ZooKeeper keeps its files. Its name is the
     /// version of the file format.
     private static final String FILES = "version-2";
@@ -49,13 +48,22 @@ record ZooKeeperDataDirectory(Path directory, DataTree tree, long zxid) {
     ///     which
     static ZooKeeperDataDirectory read(Path data, Path logs) throws IOException {
         Path snapshots = files(data);
-        DataTree tree = new DataTree();
+        var tree = new RecoveringTree();
         Map<Long, Integer> sessions = new ConcurrentHashMap<>();
         long snapshotZxid = new FileSnap(snapshots.toFile()).deserialize(tree, sessions);
         if (snapshotZxid < 0) {
             throw new IOException("there is no snapshot in " + snapshots);
         }
-        return new ZooKeeperDataDirectory(data, tree, applyLogs(tree, files(logs), snapshotZxid));
+        Path logFiles = files(logs);
+        long zxid = applyLogs(tree, logFiles, snapshotZxid);
+        for (String path : tree.paths()) {
+            if (tree.acl(path).isEmpty()) {
+                throw new IOException("the ACL of " + path + " was set in a transaction log that is not in " + logFiles
+                        + ". Name the server's dataLogDir with --log-dir, or use the directory of another server");
+            }
+        }
+        boolean hasLogs = FileTxnLog.getLogFiles(logFiles.toFile().listFiles(), 0).length > 0;
+        return new ZooKeeperDataDirectory(data, tree, zxid, hasLogs);
     }
 
     private static Path files(Path directory) throws IOException {
@@ -70,13 +78,13 @@ record ZooKeeperDataDirectory(Path directory, DataTree tree, long zxid) {
     /// Applies the transactions after the snapshot, and returns the zxid of the last one. A log
     /// that ends in the middle of a transaction is not an error, because ZooKeeper never confirmed
     /// that transaction.
-    private static long applyLogs(DataTree tree, Path logs, long snapshotZxid) throws IOException {
+    private static long applyLogs(RecoveringTree tree, Path logs, long snapshotZxid) throws IOException {
         long zxid = snapshotZxid;
         try (FileTxnLog log = new FileTxnLog(logs.toFile());
                 TxnLog.TxnIterator transactions = log.read(snapshotZxid + 1)) {
             TxnHeader header = transactions.getHeader();
             while (header != null) {
-                // The snapshot may contain some of these transactions. To apply them again is harmless.
+                // The snapshot may contain some of these transactions. The tree corrects for that.
                 tree.processTxn(header, transactions.getTxn());
                 zxid = header.getZxid();
                 header = transactions.next() ? transactions.getHeader() : null;
@@ -96,18 +104,11 @@ record ZooKeeperDataDirectory(Path directory, DataTree tree, long zxid) {
 
     /// Returns all nodes, with parents before their children.
     List<Znode> nodes() {
-        List<Znode> nodes = new ArrayList<>(List.of(znode("/", tree.getNode("/"))));
-        for (int i = 0; i < nodes.size(); i++) {
-            String parent = nodes.get(i).path();
-            tree.getNode(parent).getChildren().stream()
-                    .sorted()
-                    .map(name -> (parent.equals("/") ? "" : parent) + "/" + name)
-                    .forEach(path -> nodes.add(znode(path, tree.getNode(path))));
-        }
-        return nodes;
+        return tree.paths().stream().map(this::znode).toList();
     }
 
-    private Znode znode(String path, DataNode node) {
+    private Znode znode(String path) {
+        DataNode node = tree.getNode(path);
         long owner = node.stat.getEphemeralOwner();
         EphemeralType type = EphemeralType.get(owner);
         Stat stat = new Stat();
@@ -115,7 +116,7 @@ record ZooKeeperDataDirectory(Path directory, DataTree tree, long zxid) {
         return new Znode(
                 path,
                 Optional.ofNullable(node.getData()).map(Bytes::of),
-                tree.getACL(node).stream()
+                tree.acl(path).orElseThrow().stream()
                         .map(each -> new Znode.Acl(
                                 each.getPerms(),
                                 each.getId().getScheme(),

@@ -56,6 +56,12 @@ public final class ZooKeeperMigration extends MigrateCommand {
     @Override
     protected void readFile(Path file, Althing althing, Inventory inventory) throws IOException {
         var source = ZooKeeperDataDirectory.read(file, logs.isPresent() ? logs.get() : file);
+        if (!source.hasLogs()) {
+            inventory.omit(
+                    "changes after the snapshot",
+                    "zxid 0x" + Long.toHexString(source.zxid()),
+                    "there is no transaction log; if zoo.cfg sets dataLogDir, name it with --log-dir");
+        }
         List<Znode> nodes = new ArrayList<>();
         for (Znode node : source.nodes()) {
             if (node.kind() == Znode.Kind.EPHEMERAL) {

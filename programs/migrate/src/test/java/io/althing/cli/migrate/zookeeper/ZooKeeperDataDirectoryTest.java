@@ -1,6 +1,7 @@
 package io.althing.cli.migrate.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.althing.cli.zookeeper.RealZooKeeper;
@@ -13,14 +14,23 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.ZKUtil;
 import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.ZooDefs.Perms;
+import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.data.ACL;
+import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.data.Stat;
 import org.apache.zookeeper.server.ZooKeeperServer;
 import org.apache.zookeeper.server.persistence.SnapStream;
 import org.apache.zookeeper.server.persistence.SnapStream.StreamMode;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -128,6 +138,84 @@ class ZooKeeperDataDirectoryTest {
         // Only the newest snapshot can be the source.
         Files.delete(RealZooKeeper.files(copy, "snapshot").getFirst());
         assertThat(differences(ZooKeeperDataDirectory.read(copy, copy))).isEmpty();
+    }
+
+    @Test
+    void aSnapshotOfABusyServerIsReadWithTheChangesThatOverlapIt() throws Exception {
+        var random = new Random(1);
+        for (int round = 0; round < 10; round++) {
+            zooKeeper.takeFuzzySnapshot(() -> change(random), () -> change(random));
+            change(random);
+            Path copy = zooKeeper.copyFiles(directory.resolve("copy-" + round));
+            assertThat(differences(ZooKeeperDataDirectory.read(copy, copy)))
+                    .as("round %d", round)
+                    .isEmpty();
+        }
+    }
+
+    /// Makes a few changes to so few nodes that they often return after a deletion.
+    private void change(Random random) {
+        List<String> paths = List.of("/a", "/a", "/a/b", "/a/b/c", "/d");
+        for (int i = random.nextInt(20); i > 0; i--) {
+            String path = paths.get(random.nextInt(paths.size()));
+            List<ACL> acl = acl(random.nextInt(30));
+            byte[] data = {(byte) i};
+            try {
+                switch (random.nextInt(6)) {
+                    case 0 -> zooKeeper.client().setData(path, data, -1);
+                    case 1 -> zooKeeper.client().setACL(path, acl, -1);
+                    case 2 -> ZKUtil.deleteRecursive(zooKeeper.client(), path, 10);
+                    default -> zooKeeper.client().create(path, data, acl, CreateMode.PERSISTENT);
+                }
+            } catch (KeeperException.NoNodeException | KeeperException.NodeExistsException _) {
+                // The change does not fit the tree, so the log gets a failed transaction.
+            } catch (KeeperException | InterruptedException e) {
+                throw new IllegalStateException(e);
+            }
+        }
+    }
+
+    /// Returns one of many different ACLs, which all allow everything.
+    private static List<ACL> acl(int number) {
+        return Arrays.asList(
+                new ACL(Perms.ALL, Ids.ANYONE_ID_UNSAFE), new ACL(Perms.READ, new Id("ip", "10.0.0." + number)));
+    }
+
+    @Test
+    void aNodeWhoseParentReturnedDuringTheSnapshotIsRead() throws Exception {
+        ZooKeeper client = zooKeeper.client();
+        client.create("/a", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+        zooKeeper.takeFuzzySnapshot(() -> {}, unchecked(() -> {
+            ZKUtil.deleteRecursive(client, "/a", 10);
+            client.create("/a", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+            client.create("/a/b", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+        }));
+        assertThat(differences(copy())).isEmpty();
+    }
+
+    @Test
+    void anAclThatIsNewerThanTheTableOfTheSnapshotIsRead() throws Exception {
+        zooKeeper.takeFuzzySnapshot(() -> {}, unchecked(() -> {
+            zooKeeper.client().setData("/app", new byte[1], -1);
+            zooKeeper.client().setACL("/app", acl(1), -1);
+        }));
+        assertThat(differences(copy())).isEmpty();
+    }
+
+    private static Runnable unchecked(ThrowingCallable changes) {
+        return () -> assertThatNoException().isThrownBy(changes);
+    }
+
+    @Test
+    void aSnapshotThatNeedsAMissingLogIsRefused() throws Exception {
+        zooKeeper.takeFuzzySnapshot(() -> {}, unchecked(() -> zooKeeper.client().setACL("/app", acl(1), -1)));
+        Path copy = zooKeeper.copyFiles(directory.resolve("copy"));
+        for (Path log : RealZooKeeper.files(copy, "log")) {
+            Files.delete(log);
+        }
+        assertThatThrownBy(() -> ZooKeeperDataDirectory.read(copy, copy))
+                .isInstanceOf(IOException.class)
+                .hasMessageContainingAll("the ACL of /app", "--log-dir");
     }
 
     /// ZooKeeper's settings are static, so in this process the server has those of the reader.
