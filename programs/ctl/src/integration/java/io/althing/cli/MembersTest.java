@@ -106,6 +106,20 @@ class MembersTest {
     }
 
     @Test
+    void theDoctorDoesNotCountAnAddedMemberAsAVoterBeforeItHasStarted(TestCluster cluster) {
+        cliRunner.with("ALTHING_ENDPOINTS", cluster.endpoint(cluster.leader()).toString());
+        Ran added = cliRunner.run("member", "add", "m9", "--peer-urls", "http://127.0.0.1:1");
+        assertThat(added.code()).as(added.err()).isZero();
+        try {
+            assertThat(cliRunner.run("doctor", "--all").out())
+                    .contains("3 voters: the cluster tolerates the failure of 1");
+        } finally {
+            Ran removed = cliRunner.run("member", "remove", added.out().split(" ")[1], "--yes");
+            assertThat(removed.code()).as(removed.err()).isZero();
+        }
+    }
+
+    @Test
     void aMemberIsAddedAsALearnerAndRemovedAgain(TestCluster cluster) {
         // A follower may not know of the previous change yet.
         cliRunner.with("ALTHING_ENDPOINTS", cluster.endpoint(cluster.leader()).toString());

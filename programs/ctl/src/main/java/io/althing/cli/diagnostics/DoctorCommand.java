@@ -80,14 +80,25 @@ public final class DoctorCommand extends CtlCommand {
 
     private ClusterDiagnosis diagnose() {
         List<ClusterMember> members = members();
-        int voters = (int) members.stream().filter(each -> !each.isLearner()).count();
         try (MemberHttpClient memberHttpClient = new MemberHttpClient(commonOptions)) {
             List<MemberReport> memberReports = MemberReport.fetchAll(commonOptions, memberHttpClient, members);
             // Without a leader, the request would only wait for its timeout.
             boolean hasLeader = memberReports.stream().anyMatch(MemberReport::knowsLeader);
+            int voters = countVoters(members, memberReports);
             return new ClusterDiagnosis(
                     memberReports, hasLeader ? isAuthOn() : Optional.empty(), voters, Instant.now());
         }
+    }
+
+    /// As in etcd, the list of members shows an added member as a voter before its first start.
+    /// That member does not vote yet, so the members' own count is lower.
+    private static int countVoters(List<ClusterMember> members, List<MemberReport> reports) {
+        int listed = (int) members.stream().filter(each -> !each.isLearner()).count();
+        return reports.stream()
+                .flatMap(each -> each.metrics().with("althing_members", "role=\"voter\"").values().stream())
+                .mapToInt(counted -> Math.min(listed, counted.intValue()))
+                .max()
+                .orElse(listed);
     }
 
     /// Connects to the addresses that the members advertise, and returns one finding for each
