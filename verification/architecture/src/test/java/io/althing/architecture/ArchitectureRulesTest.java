@@ -329,6 +329,8 @@ class ArchitectureRulesTest {
                 "io.grpc",
                 "org.snakeyaml.engine..",
                 "org.apache.zookeeper..",
+                // ZooKeeper's own serialisation, which its classes for snapshots take as a parameter.
+                "org.apache.jute..",
                 // Parses the statements of SQL dumps.
                 "com.alibaba.druid.sql..",
                 // Signs requests to a broker of RocketMQ.
