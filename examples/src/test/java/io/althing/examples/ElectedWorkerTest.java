@@ -101,6 +101,7 @@ class ElectedWorkerTest {
     }
 
     @Test
+    @Tag("extended")
     void aReplacedLeaderCannotWrite(TestCluster cluster) throws Exception {
         start("replaced");
         String leader = leaderBeside(List.of());

@@ -44,6 +44,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -211,6 +212,7 @@ class LocksTest {
     }
 
     @Test
+    @Tag("extended")
     void aHoldLimitCountsFromTheGrantNotFromTheRequest() {
         other.locks().lock("hl").holdAtMost(Duration.ofSeconds(5)).acquire().await();
         Grant grant =

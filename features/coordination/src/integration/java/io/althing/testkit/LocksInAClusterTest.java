@@ -24,9 +24,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Locks with real members, sockets and time.
+@Tag("extended")
 class LocksInAClusterTest {
     private static final Resource JOBS = Resource.newBuilder().setName("jobs").build();
 

@@ -8,6 +8,7 @@ import io.althing.api.v1.ReplaceMemberRequest;
 import io.althing.api.v1.ReplaceMemberResponse;
 import io.etcd.jetcd.api.ClusterGrpc;
 import io.etcd.jetcd.api.MemberAddRequest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -16,6 +17,7 @@ class MembersServiceTest {
     final NativeFixture fixture = new NativeFixture();
 
     @Test
+    @Tag("extended")
     void aReplacementKeepsThePeerUrlsUnlessTheRequestNamesOthers() {
         MembersGrpc.MembersBlockingStub members = MembersGrpc.newBlockingStub(fixture.channel());
         long old = ClusterGrpc.newBlockingStub(fixture.channel())

@@ -272,6 +272,7 @@ class CtlSnapshotTest {
 
     /// A rename cannot cross file systems. A link stands for a mount point here, which only root can create.
     @Test
+    @Tag("extended")
     void aDirectoryOnAnotherFileSystemIsFilledAndReplaced(@TempDir(factory = InMemory.class) Path disk)
             throws IOException {
         Files.createDirectory(disk.resolve("lost+found"));

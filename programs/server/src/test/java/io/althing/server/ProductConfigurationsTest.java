@@ -65,6 +65,7 @@ class ProductConfigurationsTest {
 
     /// k3s and Kolla name the founders only once.
     @Test
+    @Tag("extended")
     void itStartsAgainWithoutTheSettingsOfTheFirstStart() throws Exception {
         Product product = products()
                 .filter(each -> each.name.startsWith("k3s"))

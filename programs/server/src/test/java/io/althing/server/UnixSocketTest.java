@@ -99,6 +99,7 @@ class UnixSocketTest {
     }
 
     @Test
+    @Tag("extended")
     void aClusterServesOverThemWithTls() throws Exception {
         TestAuthority authority = TestAuthority.in(root, "authority");
         TestAuthority.Issued own = authority.issue("member", TestAuthority.Wanted.of("m", "localhost", "127.0.0.1"));

@@ -166,6 +166,7 @@ class WatchTest {
     }
 
     @Test
+    @Tag("extended")
     void aQuietWatchSurvivesACompactionAndTheLossOfItsMember(TestCluster cluster) {
         try (WatchReader reader = althing.watches().read(Watch.key("quiet"))) {
             reader.started();

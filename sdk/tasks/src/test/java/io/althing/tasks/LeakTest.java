@@ -11,6 +11,7 @@ import java.io.File;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -23,6 +24,7 @@ class LeakTest {
     }
 
     @Test
+    @Tag("extended")
     void referencesLeaveNoObjectBehind() {
         Programs.init("ray.run-mode", "LOCAL");
         File objects = new File(Ray.getRuntimeContext().getAllNodeInfo().get(0).objectStoreSocketName);

@@ -19,11 +19,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /// What a client has open ends when its user loses the right to it.
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("extended")
 class RevocationTest {
     /// The key `other`, as JSON has bytes.
     private static final String KEY = "\"b3RoZXI=\"";

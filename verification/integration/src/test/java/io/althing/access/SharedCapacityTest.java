@@ -359,6 +359,7 @@ class SharedCapacityTest {
     }
 
     @Test
+    @Tag("extended")
     void theGroupsThatConsumersCreateAreLimitedForEachTeam() {
         assertShared(
                 10_000,
@@ -460,6 +461,7 @@ class SharedCapacityTest {
     }
 
     @Test
+    @Tag("extended")
     void aTeamUnlocksInAFullRedisBesideTheMarkersOfAnother() {
         assertShared(8_750, (caller, i) -> {
             var words = new RedisWords(Stream.of("set", "redisson_unlock_latch:" + name(caller, i), "1", "px", "600000")

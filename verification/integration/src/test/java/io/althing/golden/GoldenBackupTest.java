@@ -30,6 +30,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// The full copy of the backup has the golden directory, and so rows of all tables. The log of the
 /// backup adds a password and a write over each protocol, which cover the formats inside of rows,
 /// such as encrypted secrets. The snapshot has the same data as the end of the log.
+@Tag("extended")
 class GoldenBackupTest {
     private static final String HEAD = """
             # A backup and a snapshot, which the build must restore and serve.

@@ -13,6 +13,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -89,6 +90,7 @@ class AlthingTestTest {
     /// If the member halts instead, the call that stops it fails.
     @Test
     @Timeout(60)
+    @Tag("extended")
     void aMemberStopsCleanlyDuringWrites() {
         try (TestCluster own = TestCluster.start(3)) {
             int last = own.leader();

@@ -99,6 +99,7 @@ class AutoCompactionTest {
     }
 
     @Test
+    @Tag("extended")
     void theNextLeaderContinuesTheRetentionPeriod() {
         MemberId leader = start(3, new CompactionPolicy.Periodic(Duration.ofMinutes(10)));
         long early = cluster.member(leader).status().revision();

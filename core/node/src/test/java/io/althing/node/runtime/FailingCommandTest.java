@@ -27,10 +27,12 @@ import java.util.logging.Logger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Commands that fail with an exception, and commands that stop members until they are skipped.
+@Tag("extended")
 class FailingCommandTest {
     private static final MemberId A = new MemberId(1);
     private static final MemberId B = new MemberId(2);

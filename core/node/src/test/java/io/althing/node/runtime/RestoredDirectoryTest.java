@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -143,6 +144,7 @@ class RestoredDirectoryTest {
         "30, true, false", "0, false, true", "3, false, true", "0, true, true", "3, true, true",
         "30, false, true", "30, true, true"
     })
+    @Tag("extended")
     void theMemberWithTheLastCopyStopsAndKeepsIt(int newWrites, boolean isFlushed, boolean isSameTerm)
             throws IOException {
         var cluster = new VirtualCluster(root, 91, 3, 1_000);

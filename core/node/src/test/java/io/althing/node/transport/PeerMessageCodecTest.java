@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class PeerMessageCodecTest {
@@ -206,6 +207,7 @@ class PeerMessageCodecTest {
     /// Any input is either refused with the documented exception, or decoded to a message that can
     /// be encoded again.
     @Test
+    @Tag("extended")
     void damagedAndRandomBytesAreDecodedOrRefused() {
         int refused = 0;
         for (int i = 0; i < 400; i++) {

@@ -165,6 +165,7 @@ class RocksDbMergesTest {
     /// The deletions are still in memory, so the search for dead files flushes them after its scan.
     /// RocksDB then moves their small file down at once, but has no space to merge it with the rows.
     @Test
+    @Tag("extended")
     void deadFilesAreDeletedAlthoughAMergeMovesTheirDeletions() throws RocksDBException {
         var families = new ArrayList<ColumnFamilyHandle>();
         try (var options = new RocksDbOptions(space);

@@ -37,6 +37,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -139,6 +140,7 @@ class SessionOwnersTest {
     }
 
     @Test
+    @Tag("extended")
     void onlyItsUserAndRootMayKeepAnEmptySessionAlive() throws Exception {
         long session = open("ann");
         keepAlive("ann", session);

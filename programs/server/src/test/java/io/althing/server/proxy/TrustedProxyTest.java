@@ -43,6 +43,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -369,6 +370,7 @@ class TrustedProxyTest {
     }
 
     @Test
+    @Tag("extended")
     void aMalformedHeaderClosesTheConnection() throws Exception {
         for (String header : List.of(
                 "PROXY TCP4 a b 1 2\r\n", "PROXY " + "x".repeat(200), bytes("0d0a0d0a000d0a515549540a2111ffff"))) {

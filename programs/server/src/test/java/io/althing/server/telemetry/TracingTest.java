@@ -173,6 +173,7 @@ class TracingTest {
     }
 
     @Test
+    @Tag("extended")
     void aClientCanTurnTracingOffForItsCalls() throws Exception {
         run("1000000", "00-" + TRACE + "-" + CALLER + "-00");
         assertThat(received).isEmpty();

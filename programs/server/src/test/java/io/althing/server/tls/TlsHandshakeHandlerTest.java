@@ -27,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
@@ -95,6 +96,7 @@ class TlsHandshakeHandlerTest {
     }
 
     @Test
+    @Tag("extended")
     void aConnectionThatGoesSilentAfterItsHelloIsClosed() throws Exception {
         // Long enough for the server's part, also on a busy machine.
         handshakeTimeout = Duration.ofSeconds(5);

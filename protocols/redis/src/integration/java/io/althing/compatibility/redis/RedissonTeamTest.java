@@ -8,6 +8,7 @@ import io.althing.testkit.TestCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.redisson.Redisson;
@@ -18,6 +19,7 @@ import org.redisson.config.Config;
 
 /// A team may use the keys and channels that Redisson derives from the team's names.
 @Timeout(180)
+@Tag("extended")
 class RedissonTeamTest {
     private static final long HOLDER = 1;
 

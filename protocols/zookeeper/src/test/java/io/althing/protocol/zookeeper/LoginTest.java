@@ -40,6 +40,7 @@ import org.apache.zookeeper.proto.SetWatches2;
 import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
 import org.apache.zookeeper.server.auth.DigestLoginModule;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -137,6 +138,7 @@ class LoginTest {
 
     /// Such as node-zookeeper-client, which sends pings only while it receives nothing.
     @Test
+    @Tag("extended")
     void aSilentClientKeepsItsSessionWhileItsRequestsWaitForARate() throws Exception {
         try (var server = new ZooKeeperFixture();
                 var client = new RawClient(server.port())) {

@@ -18,11 +18,13 @@ import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A member without a majority, and ZooKeeper's own client, which accepts that.
 /// The client declares that closing it may be interrupted.
 @SuppressWarnings("try")
+@Tag("extended")
 class ReadOnlyTest {
     private final BlockingQueue<KeeperState> states = new LinkedBlockingQueue<>();
     private ZooKeeperFixture server;

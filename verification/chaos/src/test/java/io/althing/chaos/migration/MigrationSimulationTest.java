@@ -32,6 +32,7 @@ class MigrationSimulationTest {
     }
 
     @Test
+    @Tag("extended")
     void noClientIsMisledAndNoWriteIsLost() {
         assertThat(run(MigrationSimulation::run, 8 * EFFORT))
                 .containsKeys("follower phase: switched", "follower phase: rolling-back");

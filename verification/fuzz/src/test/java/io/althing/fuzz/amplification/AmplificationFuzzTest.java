@@ -11,10 +11,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.ToDoubleFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests the search against a model of a member with planted costs, in virtual time.
+@Tag("extended")
 class AmplificationFuzzTest {
     private static final String GRAMMAR = """
             model = ‹Create›‹Other?›‹Read›

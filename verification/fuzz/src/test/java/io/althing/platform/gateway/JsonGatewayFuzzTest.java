@@ -19,10 +19,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// JSON requests for all message types.
+@Tag("extended")
 class JsonGatewayFuzzTest {
     private static final List<JsonRoute> ROUTES = routes();
 

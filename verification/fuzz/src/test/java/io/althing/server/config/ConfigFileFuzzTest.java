@@ -6,10 +6,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Configuration files and the settings that they result in.
+@Tag("extended")
 class ConfigFileFuzzTest {
     static List<byte[]> corpus() {
         return Corpus.of("config");

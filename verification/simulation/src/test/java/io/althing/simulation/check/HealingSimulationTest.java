@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class HealingSimulationTest {
     @Test
+    @Tag("extended")
     void theClusterFollowsItsListAndReplacesLostDisks() {
         assertThat(runSeeds(3)).contains("resized to 5", "voter lost");
     }

@@ -15,6 +15,7 @@ class StandbySimulationTest {
     private static final int SEEDS = 4 * Integer.getInteger("althing.effort", 1);
 
     @Test
+    @Tag("extended")
     void noTokenOrIdRepeatsThroughSwitchesAndPromotionsUnderFaults() {
         List<StandbySimulation.Result> results = new ArrayList<>();
         for (long seed = 1; seed <= SEEDS; seed++) {
@@ -36,6 +37,7 @@ class StandbySimulationTest {
     }
 
     @Test
+    @Tag("extended")
     void noSideLosesAWriteWhenAnotherComesBackEmptyOlderOrAsAnotherCluster() {
         assertThat(runWithSideFaults(1).sideFaults()).isPositive();
     }

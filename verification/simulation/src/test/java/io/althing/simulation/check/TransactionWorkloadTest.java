@@ -156,6 +156,7 @@ class TransactionWorkloadTest implements TransactionMembers, SimProcess.ExitHand
 
     @ParameterizedTest
     @ValueSource(longs = 1)
+    @Tag("extended")
     void anOperatorWhoRepeatsCommandsLeavesNoWorkHalfDone(long seed) {
         apply(new Command.RaiseFeatureLevel(FeatureLevel.NEWEST));
         run(seed, true);

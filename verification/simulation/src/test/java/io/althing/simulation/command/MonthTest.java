@@ -21,6 +21,7 @@ class MonthTest {
     }
 
     @Test
+    @Tag("extended")
     void aMissingRemovalIsFound() {
         SilentLogs.disable();
         // The method reference leaves out the filling of limited tables, which this test does not need.

@@ -6,6 +6,7 @@ import io.althing.store.data.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Random requests of several sessions to the state machine and to [TreeModel].
@@ -74,6 +75,7 @@ class TreeModelTest {
     }
 
     @Test
+    @Tag("extended")
     void theTreeIsTheSameAsThatOfTheModel() {
         setQuota();
         int failures = 0;

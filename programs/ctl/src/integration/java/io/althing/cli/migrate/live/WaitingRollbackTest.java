@@ -12,12 +12,14 @@ import io.althing.testkit.process.Polling;
 import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// A rollback waits for a source whose number does not catch up. A real source is that slow only on
 /// an overloaded machine.
 @Timeout(120)
+@Tag("extended")
 class WaitingRollbackTest {
     @Test
     void theOperatorSeesTheGapAndTheNextStepUntilTheSourceHasCaughtUp() {

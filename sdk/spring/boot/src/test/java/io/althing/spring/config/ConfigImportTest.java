@@ -153,6 +153,7 @@ class ConfigImportTest {
     }
 
     @Test
+    @Tag("extended")
     void importedValuesAreBoundAgainWhenTheyChange(TestCluster cluster, Althing althing) throws Exception {
         ConfigName name = ConfigName.of("shop", "application");
         publish(althing, name, Format.PROPERTIES, "pool.size=5\npool.name=a\nother=1\ncache.size=3");

@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -161,6 +162,7 @@ class LuaScriptTest {
                 "return table.concat(setmetatable({('x'):rep(1e7), '', '', '', ''}, {}), ('y'):rep(1e7))",
                 "local function f(...) return f(unpack({}, 1, 7000)) end while true do pcall(f) end"
             })
+    @Tag("extended")
     void workWithoutEndReachesALimitThatTheScriptCannotCatch(String source) {
         assertThatThrownBy(() -> run(source))
                 .isInstanceOfSatisfying(
