@@ -18,6 +18,7 @@ import org.apache.zookeeper.server.NIOServerCnxnFactory;
 import org.apache.zookeeper.server.ZooKeeperServer;
 import org.apache.zookeeper.server.persistence.FileSnap;
 import org.apache.zookeeper.server.persistence.Util;
+import org.apache.zookeeper.server.util.ZxidUtils;
 
 /// A ZooKeeper server in this process, with one client.
 public final class RealZooKeeper implements AutoCloseable {
@@ -52,6 +53,16 @@ public final class RealZooKeeper implements AutoCloseable {
 
     public void takeSnapshot() throws IOException {
         server.takeSnapshot();
+    }
+
+    /// Puts the next transaction into a new log file.
+    public void rollLog() throws IOException {
+        server.getZKDatabase().rollLog();
+    }
+
+    /// Numbers the next transactions as an ensemble does after an election.
+    public void beginEpoch(long epoch) {
+        server.setZxid(ZxidUtils.makeZxid(epoch, 0));
     }
 
     /// Writes a snapshot as a busy server does, which goes on serving meanwhile. A snapshot gets

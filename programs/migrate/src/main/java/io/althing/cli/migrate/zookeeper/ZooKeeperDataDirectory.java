@@ -17,6 +17,7 @@ import org.apache.zookeeper.server.EphemeralType;
 import org.apache.zookeeper.server.persistence.FileSnap;
 import org.apache.zookeeper.server.persistence.FileTxnLog;
 import org.apache.zookeeper.server.persistence.TxnLog;
+import org.apache.zookeeper.server.util.ZxidUtils;
 import org.apache.zookeeper.txn.TxnHeader;
 
 /// Reads the tree from the data directory of a ZooKeeper server, using ZooKeeper's own classes. It
@@ -44,8 +45,8 @@ record ZooKeeperDataDirectory(Path directory, RecoveringTree tree, long zxid, bo
     ///
     /// @param data the data directory, or its subfolder `version-2`
     /// @param logs the directory of the transaction logs, which is usually the same directory
-    /// @throws IOException if a directory cannot be read or has damaged files; the message says
-    ///     which
+    /// @throws IOException if a directory cannot be read, has damaged files or lacks a log; the
+    ///     message says which
     static ZooKeeperDataDirectory read(Path data, Path logs) throws IOException {
         Path snapshots = files(data);
         var tree = new RecoveringTree();
@@ -80,10 +81,11 @@ record ZooKeeperDataDirectory(Path directory, RecoveringTree tree, long zxid, bo
     /// that transaction.
     private static long applyLogs(RecoveringTree tree, Path logs, long snapshotZxid) throws IOException {
         long zxid = snapshotZxid;
+        TxnHeader header;
         try (FileTxnLog log = new FileTxnLog(logs.toFile());
                 TxnLog.TxnIterator transactions = log.read(snapshotZxid + 1)) {
-            TxnHeader header = transactions.getHeader();
-            while (header != null) {
+            header = transactions.getHeader();
+            while (header != null && !hasGap(zxid, header.getZxid())) {
                 // The snapshot may contain some of these transactions. The tree corrects for that.
                 tree.processTxn(header, transactions.getTxn());
                 zxid = header.getZxid();
@@ -95,7 +97,20 @@ record ZooKeeperDataDirectory(Path directory, RecoveringTree tree, long zxid, bo
                             + e.getMessage(),
                     e);
         }
+        if (header != null) {
+            throw new IOException("the logs in " + logs + " lack the transactions between zxid 0x"
+                    + Long.toHexString(zxid) + " and 0x" + Long.toHexString(header.getZxid())
+                    + ". Add the missing log file, or use the directory of another server");
+        }
         return zxid;
+    }
+
+    /// Returns whether transactions are missing between two zxids. The counter in a zxid rises by 1
+    /// with each transaction, also with a failed one, and begins at 1 in each epoch. The zxids do not
+    /// tell how many transactions an epoch had, so a missing end of an epoch cannot be seen.
+    private static boolean hasGap(long zxid, long next) {
+        boolean beginsEpoch = ZxidUtils.getCounterFromZxid(next) == 1;
+        return next > zxid + 1 && !beginsEpoch;
     }
 
     String description() {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.althing.cli.zookeeper.RealZooKeeper;
 import io.althing.client.admin.Znode;
 import io.althing.client.kv.Bytes;
+import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -28,6 +29,7 @@ import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.data.Stat;
 import org.apache.zookeeper.server.ZooKeeperServer;
+import org.apache.zookeeper.server.persistence.FileTxnLog;
 import org.apache.zookeeper.server.persistence.SnapStream;
 import org.apache.zookeeper.server.persistence.SnapStream.StreamMode;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -291,6 +293,37 @@ class ZooKeeperDataDirectoryTest {
         assertThatThrownBy(() -> ZooKeeperDataDirectory.read(copy, copy))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("is damaged after zxid 0x");
+    }
+
+    @Test
+    void logsOfSeveralEpochsAreRead() throws Exception {
+        writeLogsOfTwoEpochs();
+        assertThat(differences(copy())).isEmpty();
+    }
+
+    /// The missing log is the first after the snapshot, one within an epoch, or the first of an epoch.
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 3})
+    void aMissingLogBeforeAnotherIsRefused(int missing) throws Exception {
+        writeLogsOfTwoEpochs();
+        Path copy = zooKeeper.copyFiles(directory.resolve("copy"));
+        File[] logs = FileTxnLog.getLogFiles(copy.resolve("version-2").toFile().listFiles(), 0);
+        assertThat(logs).hasSize(5);
+        Files.delete(logs[missing].toPath());
+        assertThatThrownBy(() -> ZooKeeperDataDirectory.read(copy, copy))
+                .isInstanceOf(IOException.class)
+                .hasMessageContainingAll("lack the transactions between zxid 0x", "another server");
+    }
+
+    /// Adds two logs to the one that exists, and two more in a new epoch.
+    private void writeLogsOfTwoEpochs() throws Exception {
+        for (int i = 0; i < 4; i++) {
+            zooKeeper.rollLog();
+            if (i == 2) {
+                zooKeeper.beginEpoch(3);
+            }
+            zooKeeper.client().create("/in-log-" + i, null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+        }
     }
 
     @Test
