@@ -54,6 +54,9 @@ export const useEn = {
   'use.checking': 'Checking who uses it …',
   'use.checkFailed': 'It may be in use. The check has failed: {why}',
   'use.notRecently': 'No application has used it since {time}.',
+  'use.notRecorded':
+    'No use is recorded since {time}. The record leaves out instances that only a session or a health check ' +
+    'keeps alive.',
   'use.recently': 'Warning: it was used in the last 24 hours.',
   'load.names': 'Hottest names',
   'load.clients': 'Busiest clients',
@@ -143,6 +146,7 @@ export const useZh: Record<keyof typeof useEn, string> = {
   'use.checking': '正在检查谁在使用…',
   'use.checkFailed': '它可能仍在被使用。检查失败：{why}',
   'use.notRecently': '自 {time} 起，没有应用使用过它。',
+  'use.notRecorded': '自 {time} 起没有使用记录。仅靠会话或健康检查保持存活的实例不在记录之内。',
   'use.recently': '警告：它在最近 24 小时内被使用过。',
   'load.names': '最热的名称',
   'load.clients': '最繁忙的客户端',

@@ -119,9 +119,10 @@ export function RecentUse(props: { of: readonly Subject[]; checked: () => void }
   if (uses.length === 0) {
     const isUnsure = props.of.length > EXAMINED_MAX || value.some((each) => hasGaps(each.coverage));
     const time = dateTime(Math.max(...value.map((each) => each.coverage.sinceMillis)));
+    const none = props.of.some((each) => each.kind === 'service') ? 'use.notRecorded' : 'use.notRecently';
     return (
       <p class={isUnsure ? 'notice' : 'quiet'} data-test="recent-use">
-        {isUnsure ? t('use.noneKnown') : t('use.notRecently', { time })}
+        {isUnsure ? t('use.noneKnown') : t(none, { time })}
       </p>
     );
   }

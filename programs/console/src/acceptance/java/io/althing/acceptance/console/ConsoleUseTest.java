@@ -151,6 +151,19 @@ class ConsoleUseTest {
     }
 
     @Test
+    void theRemovalOfAnInstanceDoesNotClaimThatItsServiceIsUnused() throws Exception {
+        page.evaluate("""
+                () => fetch('/althing/v1/services/register', {
+                  method: 'POST', headers: { 'althing-application': 'althing-ctl' },
+                  body: JSON.stringify({
+                    instance: { id: { name: 'one' }, service: 'quiet', host: 'h', port: 80 } }) })""");
+        show("services?name=quiet");
+        button(page, "Remove").click();
+        assertThat(part("recent-use")).containsText("only a session or a health check keeps alive");
+        confirm("");
+    }
+
+    @Test
     void theLocksOfEtcdAndRedisAreInOneListAndAreReleasedByForce() throws Exception {
         String lease =
                 gateway.post("/v3/lease/grant", Map.of("TTL", "3600")).get("ID").getAsString();
