@@ -9,6 +9,7 @@ import io.althing.testkit.AlthingTest;
 import io.althing.testkit.TestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -87,6 +88,30 @@ class MembersTest {
             }
         } finally {
             cluster.restart(stopped);
+        }
+    }
+
+    /// The shared cluster has the check of changes switched off, so this test starts its own.
+    @Test
+    void aChangeThatEndangersTheMajorityNamesTheStoppedVotersAsTheCause() {
+        try (TestCluster cluster = TestCluster.start(3, "--strict-reconfig-check=true")) {
+            cluster.stop(2);
+            int leader = cluster.leader();
+            Waiting.until(() -> cluster.metrics(leader)
+                            .lines()
+                            .filter(line -> line.matches("etcd_network_active_peers\\{.*} 1"))
+                            .count()
+                    == 1);
+            CliRunner ctl = CliRunner.of(cluster);
+            ctl.with("ALTHING_ENDPOINTS", cluster.url(leader));
+            for (String change : List.of("add m9 --peer-urls http://127.0.0.1:1", "remove m0 --yes", "replace m0")) {
+                Ran refused = ctl.run(("member " + change + " --timeout 2").split(" "));
+                assertThat(refused.code()).as(change).isEqualTo(1);
+                assertThat(refused.err())
+                        .as(change)
+                        .contains("start the voters that are down")
+                        .doesNotContain("--timeout", "--endpoints");
+            }
         }
     }
 

@@ -9,7 +9,6 @@ import io.althing.cli.terminal.Json;
 import io.althing.client.Althing;
 import io.althing.client.admin.ClusterMember;
 import io.althing.client.admin.Membership;
-import io.althing.client.error.UnavailableException;
 import java.util.List;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
@@ -149,16 +148,8 @@ public final class MemberCommands {
 
         @Override
         protected void execute(Althing althing) {
-            Membership.Replaced done;
-            try {
-                done = althing.membership().replace(member.get(), urls.get()).await();
-            } catch (UnavailableException e) {
-                if (!String.valueOf(e.getMessage()).contains("unhealthy cluster")) {
-                    throw e;
-                }
-                throw CommandFailure.failed("too few voters are connected to keep a majority during the replacement of "
-                        + member + ": start the voters that are down, or replace those first");
-            }
+            Membership.Replaced done =
+                    althing.membership().replace(member.get(), urls.get()).await();
             String cluster = String.join(",", done.cluster());
             commonOptions.print(
                     "member " + Long.toHexString(done.id()) + " takes the place of "

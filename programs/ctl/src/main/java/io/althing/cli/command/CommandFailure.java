@@ -77,6 +77,11 @@ public final class CommandFailure extends RuntimeException {
     /// Returns the message of a failure, with advice for a user at a terminal.
     public static String explain(AlthingException failure) {
         String what = String.valueOf(failure.getMessage());
+        // The SDK repeats a refused change of members until its timeout, so its own message blames the timeout.
+        if (failure instanceof UnavailableException && what.contains("unhealthy cluster")) {
+            return "the change is refused (unhealthy cluster), because too few voters are connected to keep a majority:"
+                    + " start the voters that are down, or replace those first with `ctl member replace`";
+        }
         String next = switch (failure) {
             // The second text appears if a trusted authority has the same name as that of the members.
             case UnavailableException _
