@@ -32,6 +32,11 @@ record TestRun(Path checkout, PrintStream out) {
     /// often waits for a timer or a disk, so one more class than cores keeps the cores busy.
     private static final int TEST_SLOTS = CORES + 1;
 
+    /// Verifying bytecode takes about a tenth of the time of a short-lived JVM. Maven does without
+    /// it, and so does a run of all plain tests. With `--all`, and so in CI, each test's JVM verifies,
+    /// because that can find libraries whose versions do not fit together.
+    private static final String NO_VERIFICATION = "-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote";
+
     /// Selects tests, runs Maven, and prints the slowest test classes, the crashes of JVMs, the
     /// unexpected skips and, last of all, the tests that failed.
     ///
@@ -60,6 +65,7 @@ record TestRun(Path checkout, PrintStream out) {
             AnalysedClasses.deleteOthers(everything, checkout);
             formatting = Optional.of(startFormattingCheck(checked));
         }
+        build.environment().merge("MAVEN_OPTS", " " + NO_VERIFICATION, String::concat);
         FileTime start = FileTime.from(Instant.now());
         MavenOutput maven = new MavenOutput(out, options.isVerbose());
         boolean isBuilt = maven.follow(build.directory(checkout.toFile()), checkout.resolve(MAVEN_LOG)) == 0;
@@ -142,6 +148,9 @@ record TestRun(Path checkout, PrintStream out) {
         }
         if (options.hasCoverage()) {
             command.add(new Coverage(checkout).prepare());
+        } else if (options.isPlain() && !options.isNarrow()) {
+            // The POM appends this property to the options of each test's JVM. Coverage needs it for its agent.
+            command.add("-Dtests.agent=" + NO_VERIFICATION);
         }
         command.addAll(options.maven());
         command.addAll(selection.maven());

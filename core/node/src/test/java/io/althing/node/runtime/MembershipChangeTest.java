@@ -13,12 +13,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Members are added, removed and replaced while the cluster serves requests.
+@Tag("extended")
 class MembershipChangeTest {
     private static final MemberId NEW = new MemberId(20);
     private static final long SECOND = VirtualCluster.SECOND;

@@ -33,10 +33,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Neither one member nor one team can shorten what the cluster keeps for all.
+@Tag("extended")
 class SharedRetentionTest {
     private static final long SECOND = VirtualCluster.SECOND;
     private static final MemberId ONE = new MemberId(1);

@@ -17,11 +17,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Counts the wake-ups of a put at an ordinary rate, and checks that saving them delays no client.
 /// All times are virtual.
+@Tag("extended")
 class WakeUpsTest {
     private static final long MILLI = 1_000_000L;
 

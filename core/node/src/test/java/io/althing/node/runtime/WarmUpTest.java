@@ -13,12 +13,14 @@ import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A member that has just started, among others. One change a second makes these clusters busy.
+@Tag("extended")
 class WarmUpTest {
     private static final int WARM_UP_SECONDS = 12;
     private static final long STEP = SECOND / 2;
